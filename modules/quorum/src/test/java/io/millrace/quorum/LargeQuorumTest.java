@@ -9,6 +9,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
+import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -83,6 +84,27 @@ class LargeQuorumTest {
     }
 
     @Test
+    void oneEntrySkipsTheEpochsOfAllPartitions() throws IOException {
+        var image = withVoter(25_000);
+        controllerOf(image).startTerm(101);
+
+        assertEquals(2, runWorker(), "the records, and their entry");
+        var skipped = image.after(SkippedEpochs.of(image, 0, 101), image.index());
+        for (var state : skipped.topic("orders").orElseThrow().partitions())
+            assertEquals((1 << 30) + 100, state.leaderEpoch());
+    }
+
+    @Test
+    void epochsAreNotSkippedAgainIfAnEarlierAttemptIsCommittedMeanwhile() throws IOException {
+        var image = withVoter(3_000);
+        var controller = controllerOf(image);
+        controller.startTerm(101);
+        controller.onCommitted(new MetadataLoader.Applied(image, new EntryId(101, 1), List.of(), null));
+
+        assertEquals(1, runWorker(), "the records, but no entry");
+    }
+
+    @Test
     void fetchesShareAnImageThatIsNotOlderThanTheirRequests() throws IOException {
         var images = new ArrayList<>(
                 List.of(withPartitions(3_000, ClusterLevel.NEWEST).image()));
@@ -130,6 +152,11 @@ class LargeQuorumTest {
         controller.onCommitted(new MetadataLoader.Applied(image, EntryId.NONE, List.of(), null));
         controller.startTerm(1);
         return controller;
+    }
+
+    private ClusterImage withVoter(int partitions) throws IOException {
+        var image = withPartitions(partitions, ClusterLevel.NEWEST).image();
+        return image.after(List.of(new MetadataRecord.VotersChanged(List.of(1))), image.index());
     }
 
     private Quorum withPartitions(int count, ClusterLevel level) throws IOException {

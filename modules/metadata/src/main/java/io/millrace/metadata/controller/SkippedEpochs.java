@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
@@ -37,7 +38,7 @@ public final class SkippedEpochs {
     }
 
     static PartitionState skip(PartitionState state, int minEpoch) {
-        return state.inEpoch(Math.max(state.leaderEpoch() + MIN_EPOCH_GAP, minEpoch));
+        return new EpochsSkipped(MIN_EPOCH_GAP, minEpoch).applyTo(state);
     }
 
     /// Epochs and ids advance with the Raft term, so a later skip from the same image goes further.
@@ -53,7 +54,10 @@ public final class SkippedEpochs {
                 .records());
         long nextId = image.after(records, image.index()).properties().nextProducerId();
         records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));
-        records.addAll(new LeaderAndIsrRules(image).applyToAll((_, state) -> skip(state, Math.toIntExact(term))));
+        var skipped = new EpochsSkipped(MIN_EPOCH_GAP, Math.toIntExact(term));
+        // a single record is committed for all partitions or for none
+        if (image.level().includes(ClusterLevel.LARGE_CLUSTERS)) records.add(skipped);
+        else records.addAll(new LeaderAndIsrRules(image).applyToAll((_, state) -> skipped.applyTo(state)));
         return records;
     }
 

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenRemoved;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
+import io.millrace.metadata.image.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ImageHashed;
 import io.millrace.metadata.image.MetadataRecord.LinkRecord;
@@ -137,6 +138,7 @@ final class ClusterImageBuilder {
                 removeFromTotals(id, partition, topic.partitions().set(partition, state));
                 addToTotals(id, partition, state);
             }
+            case EpochsSkipped skipped -> skipEpochs(skipped);
             case TopicDeleted(var id) -> deleteTopic(id);
             case TopicTombstone(var id) -> deletedIds.add(id);
             case ViewCreated(var view) -> createView(view);
@@ -195,6 +197,13 @@ final class ClusterImageBuilder {
                     else all.put(feature, level);
                 }));
         }
+    }
+
+    private void skipEpochs(EpochsSkipped skipped) {
+        for (var topic : build().topics())
+            for (int i = 0; i < topic.partitions().size(); i++)
+                apply(new PartitionChanged(
+                        topic.id(), i, skipped.applyTo(topic.partitions().get(i))));
     }
 
     private void addToTotals(Uuid topic, int partition, PartitionState state) {

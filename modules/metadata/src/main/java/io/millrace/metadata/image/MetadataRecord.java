@@ -50,6 +50,16 @@ public sealed interface MetadataRecord {
     /// The state of a partition changed.
     record PartitionChanged(Uuid topic, int index, PartitionState state) implements MetadataRecord {}
 
+    /// Every partition skipped `gap` leader epochs, or more to reach `minEpoch`. Needs
+    /// [ClusterLevel#LARGE_CLUSTERS].
+    record EpochsSkipped(int gap, int minEpoch) implements MetadataRecord {
+
+        /// The state of a partition after this record.
+        public PartitionState applyTo(PartitionState state) {
+            return state.inEpoch(Math.max(state.leaderEpoch() + gap, minEpoch));
+        }
+    }
+
     /// A topic was deleted with its partitions and settings.
     record TopicDeleted(Uuid topic) implements MetadataRecord {}
 

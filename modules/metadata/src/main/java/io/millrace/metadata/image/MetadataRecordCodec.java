@@ -10,6 +10,7 @@ import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenRemoved;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
+import io.millrace.metadata.image.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ImageHashed;
 import io.millrace.metadata.image.MetadataRecord.LinkRecord;
@@ -48,7 +49,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 40;
+    private static final int LAST_TYPE = 41;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -289,6 +290,11 @@ public final class MetadataRecordCodec {
                 out.flag(isRestoring);
                 yield 32;
             }
+            case EpochsSkipped(int gap, int minEpoch) -> {
+                out.number(gap);
+                out.number(minEpoch);
+                yield 41;
+            }
             case RecoveryIndexSet(long index) -> {
                 out.number(index);
                 yield 33;
@@ -374,6 +380,7 @@ public final class MetadataRecordCodec {
             case 33 -> new RecoveryIndexSet(in.longNumber());
             case 34 -> new BackupAwaited(in.uuid(), in.flag());
             case 35, 36, 37, 38, 39, 40 -> LinkRecordCodec.readBody(type, in);
+            case 41 -> new EpochsSkipped(in.number(), in.number());
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

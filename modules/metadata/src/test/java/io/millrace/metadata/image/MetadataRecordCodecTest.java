@@ -184,6 +184,7 @@ class MetadataRecordCodecTest {
                     "270127" + "0000000000000001000000000000000201000000000000000300000000000000" + "0401630401010a"),
             Map.entry(new MetadataRecord.SharedProducerIdsUsed(3), "280101" + "06"),
             Map.entry(new MetadataRecord.RecoveryIndexSet(3), "21010106"),
+            Map.entry(new MetadataRecord.EpochsSkipped(1, 3), "2901020206"),
             Map.entry(new MetadataRecord.BackupAwaited(ID, true), "2201110102030405060708111213141516171801"),
             Map.entry(
                     new DeadLetterSourcesSet(
