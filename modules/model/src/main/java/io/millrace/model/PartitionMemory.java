@@ -5,13 +5,13 @@ package io.millrace.model;
 public final class PartitionMemory {
 
     /// A replica without traffic.
-    public static final long DORMANT_REPLICA_BYTES = 2_000;
+    public static final long DORMANT_REPLICA_BYTES = 1_000;
 
     /// A replica whose log is open.
     public static final long ACTIVE_REPLICA_BYTES = 12_000;
 
     /// The metadata of a partition, which every node has.
-    public static final long METADATA_BYTES = 140;
+    public static final long METADATA_BYTES = 75;
 
     /// How much of a heap partitions may take. All replicas count as active, since clients can wake all of them.
     public static final int MAX_HEAP_PERCENT = 75;
