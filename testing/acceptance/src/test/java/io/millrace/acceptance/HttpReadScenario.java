@@ -82,9 +82,9 @@ class HttpReadScenario {
         produce(messages);
         var poll = URI.create(messages + "?group_id=" + topic + "&max=30&timeout=10000");
         assertEquals(30, values(get(poll)).size());
-        var before = get(offsets);
-        assertTrue(
-                before.startsWith("{\"group_id\":\"%s\",\"offsets\":[],\"uncommitted\":[{".formatted(topic)), before);
+        assertEquals("""
+{"group_id":"%1$s","offsets":[],"uncommitted":[{"topic":"%1$s","partition":0,"end_offset":40,"lag":40,\
+                "lag_seconds":0,"high_watermark":40}]}""".formatted(topic), get(offsets).replaceAll("(?<=lag_seconds\":)[\\d.]+", "0"));
         assertEquals(10, values(get(poll)).size());
         assertTrue(get(offsets).contains("\"offset\":30,\"metadata\":\"\",\"end_offset\":40,\"lag\":10"));
         post(offsets, "{\"topic\":\"%s\",\"partitions\":[{\"partition\":0,\"offset\":35}]}".formatted(topic));
