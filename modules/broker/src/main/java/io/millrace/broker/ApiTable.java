@@ -86,6 +86,7 @@ import io.millrace.queue.retention.OtherReadersHandler;
 import io.millrace.queue.retention.TopicUseHandler;
 import io.millrace.queue.sharestate.DeadLetterTopicHandler;
 import io.millrace.queue.sharestate.ShareStateHandlers;
+import io.millrace.replica.LeaderLogCheck;
 import io.millrace.replica.NoticeHandler;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
@@ -146,6 +147,7 @@ public final class ApiTable {
     private final FetchHandler fetchHandler;
     private final PushHandler pushHandler;
     private final NoticeHandler noticeHandler;
+    private final LeaderLogCheck logCheck;
     private final ClientRecorder clients;
 
     public ApiTable(BrokerContext context) {
@@ -163,6 +165,7 @@ public final class ApiTable {
                 context.shardContext().metrics(),
                 context.newIds());
         noticeHandler = new NoticeHandler(context.shards(), context.shardContext());
+        logCheck = new LeaderLogCheck(context.shards(), context.shardContext());
         pushHandler = new PushHandler(context.shards(), context.shardContext().metrics());
         var keyOrder = context.shares().keyOrderCheck(context.delayedQueries());
         var alterConfigsHandlers = new AlterConfigsHandlers(
@@ -421,7 +424,9 @@ public final class ApiTable {
                 PeerApi.STREAM_REPORT,
                 pushHandler::onReport,
                 PeerApi.LEADER_NOTICES,
-                noticeHandler);
+                noticeHandler,
+                PeerApi.CHECK_LOGS,
+                logCheck);
     }
 
     /// What the clients of this event loop may do; null if there is no access control.

@@ -2,10 +2,15 @@ package io.millrace.replica;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.rpc.LeaderNotice.Answer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The image of this node may be old: since then it may have become a replica again that others rely on. So the
 /// files stay until the quorum has confirmed the image, and the partition has a leader, which has all committed
-/// records.
+/// records. If the leader reports that it has lost some ([LeaderLogCheck]), the segments are set aside.
 final class MovedReplicaDeletion {
 
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -33,7 +38,9 @@ final class MovedReplicaDeletion {
     private final Predicate<PartitionId> isInUse;
 
     /// The names of the topics, by partition.
-    private final Map<PartitionId, String> undecided = new LinkedHashMap<>();
+    private final SequencedMap<PartitionId, String> undecided = new LinkedHashMap<>();
+
+    private boolean isChecking;
 
     /// @param image   supplies the current metadata image
     /// @param isInUse whether the shard has a partition: it is open, or being opened or closed
@@ -49,33 +56,66 @@ final class MovedReplicaDeletion {
     ///
     /// @param id of a partition whose log is neither open nor being opened
     void add(PartitionId id, String topic) {
-        if (undecided.isEmpty()) loop.execute(this::check);
+        if (!isChecking) loop.execute(this::check);
+        isChecking = true;
         undecided.put(id, topic);
     }
 
+    /// Checks the next partitions. They go to the end of the queue, so a leader that does not respond holds up no
+    /// other.
     private void check() {
-        int decidedCount = 0;
-        for (var entry : List.copyOf(undecided.entrySet())) {
-            if (!isDecided(entry.getKey(), entry.getValue())) continue;
-            undecided.remove(entry.getKey());
-            if (++decidedCount == MAX_DELETED_PER_ITERATION) break;
+        var byLeader = new TreeMap<Integer, List<PartitionId>>();
+        var due = List.copyOf(undecided.keySet()).stream()
+                .filter(this::isDue)
+                .limit(MAX_DELETED_PER_ITERATION)
+                .toList();
+        for (var id : due) {
+            undecided.putLast(id, Objects.requireNonNull(undecided.get(id)));
+            var state = image.get().partition(id);
+            if (state.isEmpty() || !context.peers().knowsDormancy()) onAnswer(id, Answer.AGREED);
+            else
+                byLeader.computeIfAbsent(state.get().leader(), _ -> new ArrayList<>())
+                        .add(id);
         }
-        if (undecided.isEmpty()) return;
-        if (decidedCount == MAX_DELETED_PER_ITERATION) loop.execute(this::check);
-        else loop.schedule(CHECK_INTERVAL_NS, this::check);
+        var asked = byLeader.entrySet().stream()
+                .map(entry -> ask(entry.getKey(), entry.getValue()))
+                .toList();
+        Promise.allOf(asked).thenAccept(_ -> {
+            isChecking = !undecided.isEmpty();
+            boolean hasDeleted = !undecided.keySet().containsAll(due);
+            if (isChecking) loop.schedule(hasDeleted ? 0 : CHECK_INTERVAL_NS, this::check);
+        });
     }
 
-    private boolean isDecided(PartitionId id, String topic) {
-        // it returned, and the shard adds it again once it has closed the log
-        if (isInUse.test(id)) return true;
-        var now = image.get();
-        var state = now.partition(id).orElse(null);
-        if (state == null && !now.wasDeleted(id.topicId())) return true;
-        if (state != null && state.replicas().contains(context.nodeId())) return true;
-        if (state != null && !(state.hasLeader() && isConfirmed(now))) return false;
+    private Promise<Boolean> ask(int leader, List<PartitionId> partitions) {
+        var channel = context.peers().channel(leader, loop, "moves");
+        return LeaderLogCheck.ask(channel, partitions).map(answers -> {
+            channel.close();
+            for (int i = 0; i < partitions.size(); i++) onAnswer(partitions.get(i), answers.get(i));
+            return true;
+        });
+    }
+
+    private void onAnswer(PartitionId id, Answer answer) {
+        if (answer == Answer.LATER || !isDue(id)) return;
+        var topic = Objects.requireNonNull(undecided.remove(id));
+        if (answer == Answer.DIFFERS) context.logDirectories().markConflictSoon(id, topic);
         LOG.info("deleting the files of partition {}-{}: this node is not a replica of it any more", topic, id.index());
         context.logDirectories().delete(id, topic);
-        return true;
+    }
+
+    /// Whether the metadata allows deleting a partition now. Forgets the partition if its files stay.
+    private boolean isDue(PartitionId id) {
+        var now = image.get();
+        var state = now.partition(id).orElse(null);
+        boolean stays =
+                state == null ? !now.wasDeleted(id.topicId()) : state.replicas().contains(context.nodeId());
+        // if it has returned, the shard adds it again once it has closed the log
+        if (stays || isInUse.test(id)) {
+            undecided.remove(id);
+            return false;
+        }
+        return state == null || (state.hasLeader() && isConfirmed(now));
     }
 
     /// Whether the quorum had no later image a moment ago.

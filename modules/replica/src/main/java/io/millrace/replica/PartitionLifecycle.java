@@ -359,8 +359,22 @@ final class PartitionLifecycle {
             // a leader that returned at once would meet the same defect again, and no other replica would take over
             if (partition.failure() instanceof BrokenInvariantException broken)
                 onOpened(slot, new LogOpenResult.Failed(broken));
+            else if (isUnwritableLeader(slot, partition)) handOver(slot);
             else retryOpening(slot);
         });
+    }
+
+    /// Whether a leader can open its log but not write it, as without permission. A full disk concerns the whole node.
+    private boolean isUnwritableLeader(PartitionSlot slot, Partition partition) {
+        return partition.failure() instanceof TransientDiskException
+                && context.logDirectories().of(partition.log()).hasSpace()
+                && slot.failsAgainAt(partition.log().writtenEnd())
+                && mustBeReplaced(slot, true);
+    }
+
+    private void handOver(PartitionSlot slot) {
+        replication.onUnopened(slot.id, true);
+        retryOpening(slot);
     }
 
     /// A file thread has closed the log of a partition that was open.

@@ -53,6 +53,9 @@ final class PartitionSlot {
 
     private boolean hasFailed;
 
+    /// Where the log ended when it last failed; -1 if it has not.
+    private long failedAtOffset = -1;
+
     /// Why the log could not be opened the last time; empty when it could.
     private String failureReason = "";
     private List<Promise<LookupResult>> waiters = new ArrayList<>();
@@ -145,6 +148,15 @@ final class PartitionSlot {
         hasFailed = true;
         completeWaiters(new LookupResult.Unavailable(Errors.KAFKA_STORAGE_ERROR));
         return isNewReason;
+    }
+
+    /// The open log has failed.
+    ///
+    /// @return whether it has written nothing since its previous failure
+    boolean failsAgainAt(long writtenEnd) {
+        boolean isAgain = failedAtOffset == writtenEnd;
+        failedAtOffset = writtenEnd;
+        return isAgain;
     }
 
     /// The log was opened.

@@ -45,6 +45,8 @@ public enum PeerApi {
 
     /// [LeaderNotice]s: a leader wakes its followers, or lets them go dormant.
     LEADER_NOTICES(20027),
+    /// Whether a leader has the files of its partitions, before a former replica deletes its own.
+    CHECK_LOGS(20028),
     /// What a node can contribute to a new metadata quorum.
     DESCRIBE_SURVIVOR(20030),
     /// Makes a node leave its metadata quorum for a new one.

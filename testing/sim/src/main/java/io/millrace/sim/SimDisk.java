@@ -47,6 +47,7 @@ public final class SimDisk implements Disk {
     private boolean isTraced;
     private long capacityBytes = NEVER;
     private final Set<Path> forbiddenFiles = new HashSet<>();
+    private final Set<Path> readOnlyFiles = new HashSet<>();
     private boolean hasTooManyOpenFiles;
     private boolean reportsDiskFull;
     private long changeCount;
@@ -87,6 +88,11 @@ public final class SimDisk implements Disk {
     /// Takes away the permission to open a file.
     public void forbid(Path file) {
         forbiddenFiles.add(file);
+    }
+
+    /// Takes away the permission to write a file.
+    public void forbidWriting(Path file) {
+        readOnlyFiles.add(file);
     }
 
     /// Adds a fault.
@@ -326,6 +332,7 @@ public final class SimDisk implements Disk {
     public DiskFile openToAppend(Path file) throws IOException {
         ensureNotCrashed();
         ensureMayOpen(file);
+        if (readOnlyFiles.contains(file)) throw new TransientDiskException(file + ": Permission denied");
         if (paths.find(file) == null) create(file, new SimFileContent(clock.wallMs()));
         return new SimDiskFile(this, file, paths.content(file), true);
     }

@@ -170,6 +170,8 @@ public final class LogDirectories implements AutoCloseable {
         var relocatedTo = relocated.find(id.topicId(), request.name(), expected, placement.isOnlyReplica());
         boolean isInMain = assignment == null
                 && (request.earlier() == EarlierRecords.EXPECTED || main().hasTraceOf(id.topicId(), request.name()));
+        if (relocatedTo != null && expected != null)
+            RelocatedPartitions.keepStartOffset(request, expected, relocatedTo);
         if (relocatedTo != null) assigned = relocatedTo;
         else if (isInMain) assigned = main();
         if (assigned != null) {
@@ -230,6 +232,18 @@ public final class LogDirectories implements AutoCloseable {
         main().runOnFileThread(blocking);
     }
 
+    /// Lets the deletion of a closed log set its segments aside; see [StrayDirectories#markConflictSoon].
+    public void markConflictSoon(PartitionId id, String topic) {
+        var directory = assignedDirectory(id);
+        if (directory != null) directory.strays().markConflictSoon(new PartitionName(topic, id.index()));
+    }
+
+    /// Null if it is missing.
+    private @Nullable LogDirectory assignedDirectory(PartitionId id) {
+        var assignment = assignments.find(id);
+        return assignment == null ? main() : directories.find(assignment.directoryId());
+    }
+
     /// Deletes a partition, see [LogDirectory#delete].
     public void delete(PartitionId id, String topic) {
         delete(id, topic, LogDeletion.DEFAULT_DELAY_MS);
@@ -239,8 +253,7 @@ public final class LogDirectories implements AutoCloseable {
     public void delete(PartitionId id, String topic, long delayMs) {
         var target = copies.moveTarget(id);
         if (target != null) copies.delete(id, topic, target);
-        var assignment = assignments.find(id);
-        var directory = assignment == null ? main() : directories.find(assignment.directoryId());
+        var directory = assignedDirectory(id);
         if (directory != null) directory.delete(id.topicId(), new PartitionName(topic, id.index()), delayMs);
         else assignments.remove(id);
     }

@@ -115,6 +115,15 @@ final class RelocatedPartitions {
         return latest;
     }
 
+    /// The start offset does not move with a partition directory, and deleted records would return without it. Blocks.
+    static void keepStartOffset(LogRequest request, LogDirectory from, LogDirectory to) throws IOException {
+        var name = request.name();
+        if (!from.checkpoints().hasOffsetsOf(request.topicId(), name)
+                || to.checkpoints().contains(name)) return;
+        to.checkpoints().setStartOffset(name, from.checkpoints().startOffset(name));
+        to.checkpoints().write();
+    }
+
     /// The longer copy is not simply chosen, because each copy may have records that the other lacks.
     private void requireNotBehind(PartitionId id, PartitionName name, LogDirectory expected, LogDirectory other)
             throws IOException {

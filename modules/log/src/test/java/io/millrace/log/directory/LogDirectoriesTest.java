@@ -522,6 +522,22 @@ class LogDirectoriesTest {
     }
 
     @Test
+    void aDormantPartitionThatWasMovedKeepsItsStartOffset() throws IOException {
+        useOneDisk();
+        int partition = writeTo(MAIN, MAIN, SECOND);
+        try (var directories = open(MAIN, SECOND)) {
+            var log = openLog(directories, partition);
+            log.advanceStartOffset(1);
+            directories.main().dormantLogs().close(log, log.idle().summarize(false));
+        }
+        moveByHand(partition, MAIN, SECOND);
+
+        try (var directories = open(MAIN, SECOND)) {
+            assertEquals(1, openLog(directories, partition).startOffset());
+        }
+    }
+
+    @Test
     void aPartitionWithSeveralCopiesElsewhereIsOffline() throws IOException {
         useOneDisk();
         int partition = writeTo(MAIN, MAIN, SECOND, THIRD);

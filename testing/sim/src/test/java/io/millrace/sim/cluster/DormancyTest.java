@@ -18,6 +18,7 @@ import io.millrace.replica.Replica;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Dormant partitions on three simulated nodes, one situation at a time.
 class DormancyTest {
@@ -194,6 +197,32 @@ class DormancyTest {
         cluster.restart();
 
         assertEquals(1, cluster.write(TOPIC, 0, "b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replicasThatLeaveKeepWhatTheRemainingReplicaHasLost(boolean isAwake) throws IOException {
+        createDormant();
+        int remaining = leader();
+        var disk = site.host(remaining % 3 + 1).disk();
+        if (isAwake) cluster.write(TOPIC, 0, "c");
+        var records = disk.peek(SEGMENT);
+        deleteDirectory(remaining);
+
+        sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining)));
+        sites.until("the replica has left", () -> !disk.hasDirectory(DIR));
+
+        var kept = disk.filesBelow(ClusterNode.DATA_DIR).stream()
+                .filter(file -> file.toString().contains("-stray/"));
+        assertEquals(Collections.singletonList(records), kept.map(disk::peek).toList());
+    }
+
+    @Test
+    void aLeaderThatMayNotWriteItsSegmentHandsOver() {
+        createDormant();
+        site.host(leader()).disk().forbidWriting(SEGMENT);
+
+        assertEquals(2, cluster.write(TOPIC, 0, "c"));
     }
 
     @Test
