@@ -83,7 +83,7 @@ class HttpReadScenario {
         var poll = URI.create(messages + "?group_id=" + topic + "&max=30&timeout=10000");
         assertEquals(30, values(get(poll)).size());
         assertEquals("""
-{"group_id":"%1$s","offsets":[],"uncommitted":[{"topic":"%1$s","partition":0,"end_offset":40,"lag":40,\
+                {"group_id":"%1$s","offsets":[],"uncommitted":[{"topic":"%1$s","partition":0,"end_offset":40,"lag":40,\
                 "lag_seconds":0,"high_watermark":40}]}""".formatted(topic), get(offsets).replaceAll("(?<=lag_seconds\":)[\\d.]+", "0"));
         assertEquals(10, values(get(poll)).size());
         assertTrue(get(offsets).contains("\"offset\":30,\"metadata\":\"\",\"end_offset\":40,\"lag\":10"));
