@@ -165,7 +165,7 @@ public final class ApiTable {
                 context.shardContext().metrics(),
                 context.newIds());
         noticeHandler = new NoticeHandler(context.shards(), context.shardContext());
-        logCheck = new LeaderLogCheck(context.shards(), context.shardContext());
+        logCheck = new LeaderLogCheck(context.shards());
         pushHandler = new PushHandler(context.shards(), context.shardContext().metrics());
         var keyOrder = context.shares().keyOrderCheck(context.delayedQueries());
         var alterConfigsHandlers = new AlterConfigsHandlers(

@@ -1,7 +1,5 @@
 package io.millrace.replica;
 
-import io.millrace.log.Log;
-import io.millrace.log.directory.LogDirectories;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.rpc.LeaderNotice.Answer;
@@ -15,24 +13,40 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.Uuid;
 
-/// Tells a former replica whether this node, as leader, has the records of a partition. A log without traffic does not
-/// notice that its files are gone, so being in sync does not show that.
+/// Tells a former replica whether this node, as leader, has all records of a partition. A log without readers does not
+/// notice that its files are gone or damaged, so being in sync does not show that.
 ///
 /// A request has a topic id and an index for each partition, and the response a byte for each [Answer]: `DIFFERS` if
 /// records are missing here.
 public final class LeaderLogCheck implements PeerHandler {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// A longer verification is answered with `LATER`, and goes on.
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+
+    private static final Duration KEEP_RESULT = Duration.ofMinutes(1);
+
+    /// Further partitions are answered with `LATER`.
+    private static final int MAX_RUNNING = 16;
+
+    /// Each change of the replicas begins a leader epoch.
+    private record Key(PartitionId id, int leaderEpoch) {}
+
+    /// Shared by all loops; each promise belongs to the loop of its partition.
+    private final Map<Key, Promise<Answer>> verifications = new ConcurrentHashMap<>();
+
+    private final Semaphore running = new Semaphore(MAX_RUNNING);
 
     private final Shards shards;
-    private final LogDirectories directories;
 
-    public LeaderLogCheck(Shards shards, ShardContext context) {
+    public LeaderLogCheck(Shards shards) {
         this.shards = shards;
-        this.directories = context.logDirectories();
     }
 
     /// Asks a leader. Without a response, all answers are `LATER`.
@@ -60,30 +74,32 @@ public final class LeaderLogCheck implements PeerHandler {
         return Promise.allOf(answers).map(Answer::encode);
     }
 
-    /// Opening a dormant log compares its files with the checkpoints.
     private Promise<Answer> check(Shard shard, PartitionId id) {
-        if (shard.replica(id.topicId(), id.index()) instanceof DormantReplica dormant
-                && dormant.isLeader()
-                && dormant.sizeBytes() == 0) return Promise.completed(Answer.AGREED);
+        var replica = shard.replica(id.topicId(), id.index());
+        if (replica == null || !replica.isLeader()) return Promise.completed(Answer.LATER);
+        if (replica.logStartOffset() == replica.logEndOffset()) return Promise.completed(Answer.AGREED);
+        var key = new Key(id, replica.state().leaderEpoch());
+        var known = verifications.get(key);
         var answer = new Promise<Answer>();
-        shard.find(id.topicId(), id.index()).thenAccept(found -> {
-            if (!(found instanceof Shard.LookupResult.Local(var partition)) || !partition.isLeader())
-                answer.complete(Answer.LATER);
-            else if (partition.hasCorruptRecords()) answer.complete(Answer.DIFFERS);
-            else checkDirectory(shard, partition.log(), answer);
+        var timeout = shard.loop().schedule(MAX_WAIT.toNanos(), () -> answer.complete(Answer.LATER));
+        (known == null ? verify(shard, key) : known).thenAccept(result -> {
+            timeout.cancel();
+            if (!answer.isDone()) answer.complete(result);
         });
         return answer;
     }
 
-    private void checkDirectory(Shard shard, Log log, Promise<Answer> answer) {
-        var directory = directories.of(log);
-        try {
-            directory.runOnFileThread(() -> {
-                boolean exists = directory.disk().exists(log.dir());
-                Shards.execute(shard, () -> answer.complete(exists ? Answer.AGREED : Answer.DIFFERS));
-            });
-        } catch (RejectedExecutionException _) {
-            answer.complete(Answer.LATER);
-        }
+    private Promise<Answer> verify(Shard shard, Key key) {
+        if (!running.tryAcquire()) return Promise.completed(Answer.LATER);
+        var result = shard.find(key.id().topicId(), key.id().index())
+                .flatMap(found -> found instanceof Shard.LookupResult.Local(var partition)
+                        ? LogVerification.run(partition, shard.replication())
+                        : Promise.completed(Answer.LATER));
+        verifications.put(key, result);
+        result.thenAccept(answer -> {
+            running.release();
+            shard.loop().schedule(answer == Answer.LATER ? 0 : KEEP_RESULT.toNanos(), () -> verifications.remove(key));
+        });
+        return result;
     }
 }

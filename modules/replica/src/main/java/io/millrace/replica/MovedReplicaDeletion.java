@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The image of this node may be old: since then it may have become a replica again that others rely on. So the
 /// files stay until the quorum has confirmed the image, and the partition has a leader, which has all committed
-/// records. If the leader reports that it has lost some ([LeaderLogCheck]), the segments are set aside.
+/// records. If only the leader remains, it has to verify its log first ([LeaderLogCheck]); if that is damaged, the
+/// segments here are set aside.
 final class MovedReplicaDeletion {
 
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -61,8 +62,7 @@ final class MovedReplicaDeletion {
         undecided.put(id, topic);
     }
 
-    /// Checks the next partitions. They go to the end of the queue, so a leader that does not respond holds up no
-    /// other.
+    /// Checks the next partitions. They go to the end of the queue, so that all partitions get their turn.
     private void check() {
         var byLeader = new TreeMap<Integer, List<PartitionId>>();
         var due = List.copyOf(undecided.keySet()).stream()
@@ -72,7 +72,9 @@ final class MovedReplicaDeletion {
         for (var id : due) {
             undecided.putLast(id, Objects.requireNonNull(undecided.get(id)));
             var state = image.get().partition(id);
-            if (state.isEmpty() || !context.peers().knowsDormancy()) onAnswer(id, Answer.AGREED);
+            if (state.isEmpty()
+                    || state.get().replicas().size() > 1
+                    || !context.peers().knowsDormancy()) onAnswer(id, Answer.AGREED);
             else
                 byLeader.computeIfAbsent(state.get().leader(), _ -> new ArrayList<>())
                         .add(id);

@@ -359,22 +359,24 @@ final class PartitionLifecycle {
             // a leader that returned at once would meet the same defect again, and no other replica would take over
             if (partition.failure() instanceof BrokenInvariantException broken)
                 onOpened(slot, new LogOpenResult.Failed(broken));
-            else if (isUnwritableLeader(slot, partition)) handOver(slot);
+            else if (isUnwritable(slot, partition)) pause(slot, partition);
             else retryOpening(slot);
         });
     }
 
-    /// Whether a leader can open its log but not write it, as without permission. A full disk concerns the whole node.
-    private boolean isUnwritableLeader(PartitionSlot slot, Partition partition) {
+    /// Whether a log can be opened but not written, as without permission, while other replicas can serve it. A full
+    /// disk concerns the whole node.
+    private boolean isUnwritable(PartitionSlot slot, Partition partition) {
         return partition.failure() instanceof TransientDiskException
                 && context.logDirectories().of(partition.log()).hasSpace()
                 && slot.failsAgainAt(partition.log().writtenEnd())
-                && mustBeReplaced(slot, true);
+                && partition.state().inSync().stream().anyMatch(node -> node != context.nodeId());
     }
 
-    private void handOver(PartitionSlot slot) {
-        replication.onUnopened(slot.id, true);
-        retryOpening(slot);
+    /// A leader that returned at once would rejoin the ISR before the next record, and hold up its commit.
+    private void pause(PartitionSlot slot, Partition partition) {
+        if (mustBeReplaced(slot, true)) replication.onUnopened(slot.id, true);
+        onOpened(slot, new LogOpenResult.Failed(Objects.requireNonNull(partition.failure())));
     }
 
     /// A file thread has closed the log of a partition that was open.

@@ -110,6 +110,10 @@ public final class Shard {
         return leadershipCheck;
     }
 
+    ShardReplication replication() {
+        return lifecycle.replication();
+    }
+
     public Loop loop() {
         return loop;
     }

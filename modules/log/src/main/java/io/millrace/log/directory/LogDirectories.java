@@ -171,7 +171,7 @@ public final class LogDirectories implements AutoCloseable {
         boolean isInMain = assignment == null
                 && (request.earlier() == EarlierRecords.EXPECTED || main().hasTraceOf(id.topicId(), request.name()));
         if (relocatedTo != null && expected != null)
-            RelocatedPartitions.keepStartOffset(request, expected, relocatedTo);
+            RelocatedPartitions.moveOffsets(request, expected.checkpoints(), relocatedTo.checkpoints());
         if (relocatedTo != null) assigned = relocatedTo;
         else if (isInMain) assigned = main();
         if (assigned != null) {

@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.disk.TransientDiskException;
+import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.InsertionOrdered;
 import io.millrace.model.PartitionId;
@@ -115,13 +116,15 @@ final class RelocatedPartitions {
         return latest;
     }
 
-    /// The start offset does not move with a partition directory, and deleted records would return without it. Blocks.
-    static void keepStartOffset(LogRequest request, LogDirectory from, LogDirectory to) throws IOException {
+    /// Offsets do not move with a partition directory. Without them, deleted records would return, and missing records
+    /// would go unnoticed. Blocks.
+    static void moveOffsets(LogRequest request, OffsetCheckpoints from, OffsetCheckpoints to) throws IOException {
         var name = request.name();
-        if (!from.checkpoints().hasOffsetsOf(request.topicId(), name)
-                || to.checkpoints().contains(name)) return;
-        to.checkpoints().setStartOffset(name, from.checkpoints().startOffset(name));
-        to.checkpoints().write();
+        if (!from.hasOffsetsOf(request.topicId(), name) || to.durablePoint(name) > from.durablePoint(name)) return;
+        to.setStartOffset(name, Math.max(to.startOffset(name), from.startOffset(name)));
+        to.setDurablePoint(name, from.durablePoint(name));
+        to.write();
+        from.removeAndWrite(List.of(name));
     }
 
     /// The longer copy is not simply chosen, because each copy may have records that the other lacks.

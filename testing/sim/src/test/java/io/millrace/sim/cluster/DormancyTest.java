@@ -30,7 +30,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Dormant partitions on three simulated nodes, one situation at a time.
 class DormancyTest {
@@ -200,14 +200,24 @@ class DormancyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void replicasThatLeaveKeepWhatTheRemainingReplicaHasLost(boolean isAwake) throws IOException {
+    @CsvSource({"false, directory", "true, directory", "true, segment", "true, end", "false, bit"})
+    void replicasThatLeaveKeepWhatTheRemainingReplicaHasLost(boolean isAwake, String lost) throws IOException {
         createDormant();
         int remaining = leader();
         var disk = site.host(remaining % 3 + 1).disk();
         if (isAwake) cluster.write(TOPIC, 0, "c");
         var records = disk.peek(SEGMENT);
-        deleteDirectory(remaining);
+        var damaged = site.host(remaining).disk();
+        switch (lost) {
+            case "directory" -> deleteDirectory(remaining);
+            case "segment" -> damaged.delete(SEGMENT);
+            case "end" -> {
+                try (var file = damaged.openToAppend(SEGMENT)) {
+                    file.truncate(file.sizeBytes() / 3);
+                }
+            }
+            default -> damaged.flipBit(SEGMENT, 65, 1);
+        }
 
         sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining)));
         sites.until("the replica has left", () -> !disk.hasDirectory(DIR));
@@ -221,8 +231,23 @@ class DormancyTest {
     void aLeaderThatMayNotWriteItsSegmentHandsOver() {
         createDormant();
         site.host(leader()).disk().forbidWriting(SEGMENT);
+        long startMs = sites.nowMs();
 
         assertEquals(2, cluster.write(TOPIC, 0, "c"));
+        assertTrue(sites.nowMs() - startMs < 2_000, "the commit does not wait for the former leader");
+    }
+
+    @Test
+    void replicasThatLeaveAnIntactReplicaKeepNothing() {
+        createDormant("segment.ms=1000");
+        cluster.write(TOPIC, 0, "c");
+        var disk = site.host(leader() % 3 + 1).disk();
+
+        sites.ok(cluster.admin.move(TOPIC, 0, List.of(leader())));
+        sites.until("the replica has left", () -> !disk.hasDirectory(DIR));
+
+        assertTrue(disk.filesBelow(ClusterNode.DATA_DIR).stream()
+                .noneMatch(file -> file.toString().contains("-stray/")));
     }
 
     @Test
