@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.Uuid;
@@ -21,8 +22,8 @@ import org.apache.kafka.common.Uuid;
 /// Tells a former replica whether this node, as leader, has all records of a partition. A log without readers does not
 /// notice that its files are gone or damaged, so being in sync does not show that.
 ///
-/// A request has a topic id and an index for each partition, and the response a byte for each [Answer]: `DIFFERS` if
-/// records are missing here.
+/// For each partition, a request has the topic id, the index and the high watermark of the former replica. The
+/// response has a byte for each [Answer]: `DIFFERS` if records are missing here.
 public final class LeaderLogCheck implements PeerHandler {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -50,12 +51,12 @@ public final class LeaderLogCheck implements PeerHandler {
     }
 
     /// Asks a leader. Without a response, all answers are `LATER`.
-    static Promise<List<Answer>> ask(RpcChannel leader, List<PartitionId> partitions) {
-        var body = ByteBuffer.allocate(partitions.size() * (2 * Long.BYTES + Integer.BYTES));
-        for (var id : partitions)
-            body.putLong(id.topicId().getMostSignificantBits())
-                    .putLong(id.topicId().getLeastSignificantBits())
-                    .putInt(id.index());
+    static Promise<List<Answer>> ask(RpcChannel leader, SequencedMap<PartitionId, Long> partitions) {
+        var body = ByteBuffer.allocate(partitions.size() * (3 * Long.BYTES + Integer.BYTES));
+        partitions.forEach((id, committedEnd) -> body.putLong(id.topicId().getMostSignificantBits())
+                .putLong(id.topicId().getLeastSignificantBits())
+                .putInt(id.index())
+                .putLong(committedEnd));
         return leader.send(PeerApi.CHECK_LOGS, body.flip(), TIMEOUT)
                 .map(result -> result instanceof RpcResult.Response response
                         ? Answer.decode(response.body())
@@ -68,15 +69,20 @@ public final class LeaderLogCheck implements PeerHandler {
         var answers = new ArrayList<Promise<Answer>>();
         while (body.hasRemaining()) {
             var id = new PartitionId(new Uuid(body.getLong(), body.getLong()), body.getInt());
+            long committedEnd = body.getLong();
             answers.add(shards.call(
-                    shards.owner(id.topicId(), id.index()), current, owner -> check(owner, id), () -> Answer.LATER));
+                    shards.owner(id.topicId(), id.index()),
+                    current,
+                    owner -> check(owner, id, committedEnd),
+                    () -> Answer.LATER));
         }
         return Promise.allOf(answers).map(Answer::encode);
     }
 
-    private Promise<Answer> check(Shard shard, PartitionId id) {
+    private Promise<Answer> check(Shard shard, PartitionId id, long committedEnd) {
         var replica = shard.replica(id.topicId(), id.index());
         if (replica == null || !replica.isLeader()) return Promise.completed(Answer.LATER);
+        if (replica.logEndOffset() < committedEnd) return Promise.completed(Answer.DIFFERS);
         if (replica.logStartOffset() == replica.logEndOffset()) return Promise.completed(Answer.AGREED);
         var key = new Key(id, replica.state().leaderEpoch());
         var known = verifications.get(key);

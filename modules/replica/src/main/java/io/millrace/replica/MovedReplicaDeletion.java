@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The image of this node may be old: since then it may have become a replica again that others rely on. So the
 /// files stay until the quorum has confirmed the image, and the partition has a leader, which has all committed
-/// records. If only the leader remains, it has to verify its log first ([LeaderLogCheck]); if that is damaged, the
+/// records. If only the leader is in sync, it has to verify its log first ([LeaderLogCheck]); if that is damaged, the
 /// segments here are set aside.
 final class MovedReplicaDeletion {
 
@@ -73,7 +73,7 @@ final class MovedReplicaDeletion {
             undecided.putLast(id, Objects.requireNonNull(undecided.get(id)));
             var state = image.get().partition(id);
             if (state.isEmpty()
-                    || state.get().replicas().size() > 1
+                    || state.get().inSync().size() > 1
                     || !context.peers().knowsDormancy()) onAnswer(id, Answer.AGREED);
             else
                 byLeader.computeIfAbsent(state.get().leader(), _ -> new ArrayList<>())
@@ -91,7 +91,11 @@ final class MovedReplicaDeletion {
 
     private Promise<Boolean> ask(int leader, List<PartitionId> partitions) {
         var channel = context.peers().channel(leader, loop, "moves");
-        return LeaderLogCheck.ask(channel, partitions).map(answers -> {
+        var committedEnds = new LinkedHashMap<PartitionId, Long>();
+        for (var id : partitions)
+            committedEnds.put(
+                    id, context.logDirectories().highWatermark(id, Objects.requireNonNull(undecided.get(id))));
+        return LeaderLogCheck.ask(channel, committedEnds).map(answers -> {
             channel.close();
             for (int i = 0; i < partitions.size(); i++) onAnswer(partitions.get(i), answers.get(i));
             return true;

@@ -238,6 +238,12 @@ public final class LogDirectories implements AutoCloseable {
         if (directory != null) directory.strays().markConflictSoon(new PartitionName(topic, id.index()));
     }
 
+    /// The checkpointed high watermark of a closed log; 0 if there is none.
+    public long highWatermark(PartitionId id, String topic) {
+        var directory = assignedDirectory(id);
+        return directory == null ? 0 : directory.checkpoints().highWatermark(new PartitionName(topic, id.index()));
+    }
+
     /// Null if it is missing.
     private @Nullable LogDirectory assignedDirectory(PartitionId id) {
         var assignment = assignments.find(id);

@@ -123,6 +123,9 @@ final class RelocatedPartitions {
         if (!from.hasOffsetsOf(request.topicId(), name) || to.durablePoint(name) > from.durablePoint(name)) return;
         to.setStartOffset(name, Math.max(to.startOffset(name), from.startOffset(name)));
         to.setDurablePoint(name, from.durablePoint(name));
+        to.setPurgedEnd(name, from.purgedEnd(name));
+        to.setFirstDirtyOffset(name, from.firstDirtyOffset(name));
+        if (from.hasHighWatermark(name)) to.setHighWatermark(name, from.highWatermark(name));
         to.write();
         from.removeAndWrite(List.of(name));
     }
