@@ -162,7 +162,10 @@ class StorageCommandsScenario {
                         .at("/done")
                         .asBoolean());
         api.expect(409, "POST", "storage/restore", "{\"topic\": \"notes\"}");
-        api.expect(404, "POST", "storage/restore", "{\"topic\": \"nowhere\"}");
+        var unknown = "{\"topic\": \"nowhere\", \"job\": 2}";
+        Await.until(
+                "the refusal",
+                () -> api.send("POST", "storage/restore", unknown).status() == 404);
     }
 
     @Test

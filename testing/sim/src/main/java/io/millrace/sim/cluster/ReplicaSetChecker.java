@@ -104,7 +104,9 @@ final class ReplicaSetChecker {
     /// Whether the last checks need the log of a dormant replica, which the cluster has no reason to open.
     boolean needsLog(int node) {
         var replica = replicas.get(node);
-        return committedEnd == 0 || (replica != null && lineage.isCompacted() && replica.isTableCheckDue());
+        if (committedEnd == 0) return true;
+        // a disk from a snapshot may have the whole log, which only its batches show
+        return replica != null && (replica.isDiskLost() || (lineage.isCompacted() && replica.isTableCheckDue()));
     }
 
     BatchLineage lineage() {
