@@ -16,7 +16,6 @@ import io.millrace.replica.WakeSchedule;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
-import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.read.Downloads;
 import io.millrace.tiering.read.Manifests;
 import io.millrace.tiering.read.StoreReader;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /// The tiering of the partitions of one event loop: looks at each open partition every second, and knows when
 /// a dormant partition has to wake.
@@ -52,21 +50,10 @@ public final class ShardTiering implements WakeSchedule.Duty {
     ///
     /// @param isCompacting a compaction takes much memory, so the node runs one at a time
     public record Shared(
-            int loopCount,
-            ByteRateLimiter uploadRate,
-            ByteRateLimiter downloadRate,
-            TransferPace uploadPace,
-            TransferPace downloadPace,
-            AtomicBoolean isCompacting) {
+            int loopCount, ByteRateLimiter uploadRate, ByteRateLimiter downloadRate, AtomicBoolean isCompacting) {
 
-        public Shared(int loopCount, Supplier<TransferPace> newPace) {
-            this(
-                    loopCount,
-                    new ByteRateLimiter(),
-                    new ByteRateLimiter(),
-                    newPace.get(),
-                    newPace.get(),
-                    new AtomicBoolean());
+        public Shared(int loopCount) {
+            this(loopCount, new ByteRateLimiter(), new ByteRateLimiter(), new AtomicBoolean());
         }
     }
 
@@ -89,14 +76,10 @@ public final class ShardTiering implements WakeSchedule.Duty {
 
     public ShardTiering(StoreAccess access, Shared shared) {
         var manifests = new Manifests(access, shared.loopCount());
-        var downloads = new Downloads(access, shared.downloadRate(), shared.downloadPace(), shared.loopCount());
+        var downloads = new Downloads(access, shared.downloadRate(), shared.loopCount());
         this.access = access;
         this.context = new WriteContext(
-                access,
-                manifests,
-                downloads,
-                new ObjectWriter(access, shared.uploadRate(), shared.uploadPace()),
-                new Garbage(access));
+                access, manifests, downloads, new ObjectWriter(access, shared.uploadRate()), new Garbage(access));
         this.reader = new StoreReader(access, manifests, downloads, shared.loopCount());
         this.turns = new PartitionLeader.Turns(
                 new Permits(MAX_CHANGES),
