@@ -179,7 +179,8 @@ public final class ClusterSimulation implements Simulation {
         if (scenario == ClusterScenario.LARGE) for (int i = 1; i < LARGE_FAULT_SEQUENCES; i++) nemesis.startFaults();
         if (scenario == ClusterScenario.DISKS)
             new SecondDiskFaults(simulation, nodes, invariantChecker, random.split(), faultPhaseMs).start();
-        if (random.nextBoolean()) nodes.forEach(node -> new FileFaults(node, random.split(), faultPhaseMs).start());
+        if (random.nextBoolean())
+            nodes.forEach(node -> new FileFaults(node, invariantChecker, random.split(), faultPhaseMs).start());
         runFor(faultPhaseMs);
         nemesis.healAll();
         boolean isStoreDown = tiering != null && tiering.mayStayDown();

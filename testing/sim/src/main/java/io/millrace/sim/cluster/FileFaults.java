@@ -34,6 +34,7 @@ final class FileFaults {
     private static final int INTERVAL_MS = 100;
 
     private final ClusterNode node;
+    private final InvariantChecker invariantChecker;
     private final SplittableRandom random;
     private final boolean damagesBackups;
     private final long endMs;
@@ -42,8 +43,9 @@ final class FileFaults {
     private boolean hasBeenReady;
 
     /// @param durationMs how long faults are injected
-    FileFaults(ClusterNode node, SplittableRandom random, int durationMs) {
+    FileFaults(ClusterNode node, InvariantChecker invariantChecker, SplittableRandom random, int durationMs) {
         this.node = node;
+        this.invariantChecker = invariantChecker;
         this.random = random;
         this.damagesBackups = random.nextInt(4) == 0;
         this.endMs = node.host().simulation().eventQueue().elapsedMs() + durationMs;
@@ -97,6 +99,7 @@ final class FileFaults {
     }
 
     private void damage(Path file, Damage damage) {
+        if (file.endsWith("machine-run") && !invariantChecker.allowLostPageCache(node.id())) return;
         var host = node.host();
         host.simulation().trace(() -> "%s of %s is damaged: %s".formatted(file, host, damage));
         try {

@@ -41,6 +41,7 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
     private final List<ClusterNode> nodes;
     private @Nullable Listener listener;
     private boolean isEnding;
+    private boolean hasLostPageCache;
     private final Map<PartitionId, ReplicaSetChecker> partitions = new HashMap<>();
     private final CordonChecker cordons = new CordonChecker();
 
@@ -156,6 +157,7 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
         // a replica on a failed disk is removed from the ISR as if it were lost, if others have its records
         if (nodes.stream().anyMatch(ClusterNode::hasFailedSecondDisk)) return false;
         if (latestImage.topic(LossyTopicWorkload.TOPIC).isPresent()) return false;
+        if (hasLostPageCache && partitions.values().stream().anyMatch(ReplicaSetChecker::isInPageCache)) return false;
         var replacedDisks = replacedDisks();
         return partitions.values().stream()
                 .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks));
@@ -164,6 +166,14 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
     /// Whether every partition would keep a replica that can be elected if a disk of `node` failed.
     boolean canFailDisk(int node) {
         return partitions.values().stream().allMatch(replicas -> replicas.canFailDisk(node, latestImage));
+    }
+
+    /// Whether `node` may be made to believe that it has lost its page cache. For a topic that is not synced, this
+    /// is the one lost disk that it survives.
+    boolean allowLostPageCache(int node) {
+        boolean isAllowed = canFailDisk(node);
+        hasLostPageCache |= isAllowed;
+        return isAllowed;
     }
 
     /// The partitions for [UncleanElections], by topic name and index.

@@ -109,6 +109,10 @@ final class ReplicaSetChecker {
         return replica != null && (replica.isDiskLost() || (lineage.isCompacted() && replica.isTableCheckDue()));
     }
 
+    boolean isInPageCache() {
+        return isInPageCache;
+    }
+
     BatchLineage lineage() {
         return lineage;
     }
@@ -255,13 +259,11 @@ final class ReplicaSetChecker {
     /// Whether the partition needs one of the [UncleanElections].
     boolean needsUncleanElection(ClusterImage image) {
         var state = state(image);
-        return state != null
-                && !state.hasLeader()
-                && state.eligibleLeaders().isEmpty()
-                && (isInPageCache || couldCommitOnOneReplica)
-                && committedEnd == 0
+        if (state == null || state.hasLeader() || !state.eligibleLeaders().isEmpty()) return false;
+        long lost = state.replicas().stream().filter(lostBefore::contains).count();
+        return committedEnd == 0
                 && state.replicas().size() > 1
-                && state.replicas().stream().anyMatch(lostBefore::contains);
+                && lost >= (isInPageCache || couldCommitOnOneReplica ? 1 : 2);
     }
 
     private static boolean isElectable(ReplicaModel replica, PartitionState state) {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 ///
 /// The [Nemesis] only destroys a disk if no partition depends on it. But until the node has registered again, the
 /// controller may place a new partition on it. If that partition is acknowledged from the page cache, or by a
-/// single replica, one crash of its other replica is enough then.
+/// single replica, one crash of its other replica is enough then. Any other partition needs two such nodes.
 final class UncleanElections {
 
     private UncleanElections() {}

@@ -161,7 +161,7 @@ final class ConsumerProtocolMember extends SimGroupMember {
             case COORDINATOR_LOAD_IN_PROGRESS -> scheduleHeartbeat(RETRY_DELAY_MS);
             case FENCED_MEMBER_EPOCH -> join();
             case UNKNOWN_MEMBER_ID -> {
-                if (epoch != JOIN_EPOCH) assignment.onUnknownMember();
+                if (epoch != JOIN_EPOCH && (streams == null || !streams.isRevoking())) assignment.onUnknownMember();
                 join();
             }
             case UNRELEASED_INSTANCE_ID, FENCED_INSTANCE_ID -> restart();

@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffs
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Makes a [ConsumerProtocolMember] a member of a streams group (KIP-1071), by translating its heartbeats. The
 /// topology has a stateful task for each partition. Standby and warm-up tasks are adopted at once, and
@@ -32,6 +33,7 @@ final class StreamsHeartbeats {
     private List<Integer> standby = List.of();
     private List<Integer> warmup = List.of();
     private boolean mustReport;
+    private boolean isRevoking;
 
     StreamsHeartbeats(TopicHistory history, String process) {
         this.history = history;
@@ -63,16 +65,27 @@ final class StreamsHeartbeats {
         int attempt = member.attempt;
         return member.coordinator
                 .<StreamsGroupHeartbeatResponseData>send(request, VERSION, SimGroupMember.REQUEST_TIMEOUT_MS)
-                .map(result -> result.filter(_ -> attempt == member.attempt).map(this::onResponse));
+                .map(result ->
+                        result.filter(_ -> attempt == member.attempt).map(response -> onResponse(request, response)));
     }
 
-    private ConsumerGroupHeartbeatResponseData onResponse(StreamsGroupHeartbeatResponseData response) {
+    /// Whether the coordinator may still wait for the member to give up a standby or warm-up task. The rebalance
+    /// timeout runs meanwhile.
+    boolean isRevoking() {
+        return isRevoking;
+    }
+
+    private ConsumerGroupHeartbeatResponseData onResponse(
+            StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response) {
+        if (response.errorCode() == Errors.NONE.code() && request.standbyTasks() != null) isRevoking = false;
         var translated = new ConsumerGroupHeartbeatResponseData()
                 .setErrorCode(response.errorCode())
                 .setMemberId(response.memberId())
                 .setMemberEpoch(response.memberEpoch())
                 .setHeartbeatIntervalMs(response.heartbeatIntervalMs());
         if (response.activeTasks() == null) return translated;
+        isRevoking |= !partitions(response.standbyTasks()).containsAll(standby)
+                || !partitions(response.warmupTasks()).containsAll(warmup);
         standby = partitions(response.standbyTasks());
         warmup = partitions(response.warmupTasks());
         var assigned = partitions(response.activeTasks());
