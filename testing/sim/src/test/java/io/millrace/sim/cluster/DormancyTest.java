@@ -15,7 +15,9 @@ import io.millrace.replica.DormantReplica;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Replica;
+import io.millrace.sim.SimDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Dormant partitions on three simulated nodes, one situation at a time.
 class DormancyTest {
@@ -220,11 +223,30 @@ class DormancyTest {
         }
 
         sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining)));
-        sites.until("the replica has left", () -> !disk.hasDirectory(DIR));
+        assertSetAside(disk, records);
+    }
 
-        var kept = disk.filesBelow(ClusterNode.DATA_DIR).stream()
-                .filter(file -> file.toString().contains("-stray/"));
-        assertEquals(Collections.singletonList(records), kept.map(disk::peek).toList());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatLeftWhileItWasDownKeepsWhatTheLeaderHasLostSince(boolean isReplicaAdded) throws IOException {
+        createDormant();
+        int remaining = leader();
+        int leaving = remaining % 3 + 1;
+        int third = leaving % 3 + 1;
+        var disk = site.host(leaving).disk();
+        var records = disk.peek(SEGMENT);
+        cluster.kill(leaving);
+        sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining)));
+        sites.until("the third replica has left", () -> !site.host(third).disk().hasDirectory(DIR));
+
+        if (isReplicaAdded) {
+            site.host(remaining).disk().flipBit(SEGMENT, 65, 1);
+
+            sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining, third)));
+        } else loseAllTracesOfTheLog(remaining);
+        cluster.restart();
+
+        assertSetAside(disk, records);
     }
 
     @Test
@@ -370,6 +392,13 @@ class DormancyTest {
         sites.untilEquals(intact, () -> records(follower));
     }
 
+    private void assertSetAside(SimDisk disk, @Nullable ByteBuffer records) {
+        sites.until("the replica has left", () -> !disk.hasDirectory(DIR));
+        var kept = disk.filesBelow(ClusterNode.DATA_DIR).stream()
+                .filter(file -> file.toString().contains("-stray/"));
+        assertEquals(Collections.singletonList(records), kept.map(disk::peek).toList());
+    }
+
     private void createDormant(String... settings) {
         cluster.createTopic(TOPIC, 1, settings);
         cluster.write(TOPIC, 0, "a");
@@ -409,6 +438,17 @@ class DormancyTest {
         var disk = site.host(node).disk();
         for (var file : disk.filesBelow(DIR)) disk.delete(file);
         disk.delete(DIR);
+    }
+
+    private void loseAllTracesOfTheLog(int node) throws IOException {
+        cluster.kill(node);
+        deleteDirectory(node);
+        var disk = site.host(node).disk();
+        for (var file : disk.filesBelow(ClusterNode.DATA_DIR))
+            if (ClusterNode.DATA_DIR
+                    .relativize(file)
+                    .toString()
+                    .matches("(dormant|write-ahead|[a-z-]*offset-checkpoint).*")) disk.delete(file);
     }
 
     /// The bytes of all segments on a node.
