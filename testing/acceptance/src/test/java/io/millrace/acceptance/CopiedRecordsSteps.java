@@ -69,7 +69,7 @@ final class CopiedRecordsSteps {
             aReferencedSchemaIsReadUnlessItIsDenied();
             deadLettersOfOthersCannotBeChosen(admin);
         }
-        // first, because counting the queues would expire the large record that is redriven, and copy it once more
+
         aTenantHasAQueueWithDeadLetters();
         aTenantRedrivesItsOwnDeadLetters();
         forgedHeadersNeedAConfirmation();
@@ -237,6 +237,8 @@ final class CopiedRecordsSteps {
         assertTrue(create("gamma.jobs", "\"delivery.ttl.ms\": 1"));
         gamma.expect(201, "POST", "topics/gamma.jobs/messages", "{\"value\": \"%s\"}".formatted("x".repeat(200_000)));
         expire("gamma.jobs", "gamma.b");
+        // otherwise the redriven record becomes a dead letter again whenever the node counts its queues
+        administer("config set delivery.ttl.ms=3600000 --topic gamma.jobs");
         gamma.expect(403, "POST", "topics/dlq.gamma.b/messages", "{\"value\": 1}");
         assertEquals(1, redrive(gamma, "dlq.gamma.b", "{\"to\": \"group\", \"dry_run\": true}"));
         assertEquals(1, redrive(gamma, "dlq.gamma.b", "{}"));

@@ -163,9 +163,13 @@ class StorageCommandsScenario {
                         .asBoolean());
         api.expect(409, "POST", "storage/restore", "{\"topic\": \"notes\"}");
         var unknown = "{\"topic\": \"nowhere\", \"job\": 2}";
-        Await.until(
-                "the refusal",
-                () -> api.send("POST", "storage/restore", unknown).status() == 404);
+        Await.until("the refusal", () -> {
+            var response = api.send("POST", "storage/restore", unknown);
+            if (response.status() == 404) return true;
+            assertEquals(200, response.status(), response::toString);
+            assertEquals("false", response.at("/done"));
+            return false;
+        });
     }
 
     @Test
