@@ -25,7 +25,7 @@ public final class TierableLog {
     /// The batches from `offset` on, up to `endOffset`, the end of their segment or the next corrupt record.
     ///
     /// @param offset    not before the start offset, and not in quarantine
-    /// @param endOffset at most the last stable offset
+    /// @param endOffset at most the last stable offset, if the aborted transactions are needed
     public BatchExport export(long offset, long endOffset) {
         var segment = segments.segmentFor(offset);
         long end = Math.min(

@@ -5,6 +5,7 @@ import io.millrace.log.read.BatchExport;
 import io.millrace.model.Promise;
 import io.millrace.rpc.LeaderNotice.Answer;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,27 +45,33 @@ final class LogVerification {
     private void step(BatchExport export) {
         partition.usage().onUsed();
         boolean isStarted = replication.runBlocking(() -> {
-            var answer = read(export);
-            replication.executeOnLoop(() -> onRead(export, answer));
+            var failure = read(export);
+            replication.executeOnLoop(() -> onRead(export, failure));
         });
         if (!isStarted) result.complete(Answer.LATER);
     }
 
-    private Answer read(BatchExport export) {
+    /// Null if the records are intact.
+    private static @Nullable IOException read(BatchExport export) {
         try (export) {
             export.read(STEP_BYTES, _ -> {});
-            return Answer.AGREED;
+            return null;
         } catch (IOException e) {
-            LOG.debug("partition {} cannot be read at offset {}", partition, export.nextOffset(), e);
-            return e instanceof TransientDiskException ? Answer.LATER : Answer.DIFFERS;
+            return e;
         }
     }
 
     /// A step is repeated if retention or compaction has replaced its segment.
-    private void onRead(BatchExport export, Answer answer) {
+    private void onRead(BatchExport export, @Nullable IOException failure) {
         if (partition.isOffline() || !partition.tiers().local().isUnchanged(export))
             continueAt(export.offsets().first());
-        else if (answer == Answer.AGREED) continueAt(export.nextOffset());
-        else result.complete(answer);
+        else if (failure == null) continueAt(export.nextOffset());
+        else if (failure instanceof TransientDiskException) {
+            LOG.debug("partition {} is verified later", partition, failure);
+            result.complete(Answer.LATER);
+        } else {
+            partition.reader().onCorruptBatch(export.nextOffset(), failure);
+            result.complete(Answer.DIFFERS);
+        }
     }
 }
