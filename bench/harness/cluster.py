@@ -25,11 +25,14 @@ class Target(NamedTuple):
     column: str
     directory: str
     product: str = "millrace"
+    settings: tuple[str, ...] = ()
 
 
 KAFKA = Target("Kafka", "target-kafka", "kafka")
+KAFKA_SYNCED = Target("Kafka, syncing", "target-kafka", "kafka", ("log.flush.interval.messages=1",))
 MILLRACE = Target("Millrace", "target")
-UNSYNCED = Target("Millrace, no sync", "target-page-cache")
+UNSYNCED = Target("Millrace, no sync", "target", settings=("log.durability=page-cache",))
+COMPARED = [KAFKA, KAFKA_SYNCED, MILLRACE]
 
 
 class Cluster:
@@ -42,7 +45,8 @@ class Cluster:
         self.pids, self.addresses, self.topic_numbers = [], [], itertools.count()
         applied = (*settings, *options.millrace_settings) if target.product == "millrace" else ()
         self.environment = dict(os.environ, BENCH_STATE=str(self.state), BENCH_PORT=str(port),
-                                BENCH_SETTINGS=" ".join(applied), BENCH_KEYSTORE=_new_keystore() if tls else "")
+                                BENCH_SETTINGS=" ".join((*target.settings, *applied)),
+                                BENCH_KEYSTORE=_new_keystore() if tls else "")
         if gc_log:
             self.environment["JDK_JAVA_OPTIONS"] = f"-Xlog:async -Xlog:gc,gc+phases:file={self.state}/gc-%p.txt"
 

@@ -48,10 +48,10 @@ def warm_up(cluster):
     """Runs each kind of load once, so that the broker's JIT has compiled its code."""
     acks = 1 if cluster.nodes == 1 else ALL
     with cluster.topic(12) as topic:
-        produce(cluster, topic, conns=4, window=8, records=15, acks=acks, requests=20_000, seconds=15)
-        produce(cluster, topic, conns=8, window=16, size=100, acks=acks, requests=200_000, seconds=15)
-        fetch(cluster, topic, conns=4, seconds=3)
-        paced(cluster, topic, conns=4, rate=2000, seconds=4, consume=True)
+        produce(cluster, topic, conns=4, window=8, records=15, acks=acks, requests=20_000, seconds=8)
+        produce(cluster, topic, conns=8, window=16, size=100, acks=acks, requests=200_000, seconds=8)
+        fetch(cluster, topic, conns=4, seconds=1)
+        paced(cluster, topic, conns=4, rate=2000, seconds=3, consume=True)
 
 
 # ---- rawload; the keyword arguments are its options
@@ -71,9 +71,20 @@ def fill(cluster, topic, gigabytes, **arguments):
 
 
 def paced(cluster, topic, seconds, warmup=2, acks=ALL, **arguments):
-    """Sends `rate` requests of one record a second. Latencies count from when a request was due, after `warmup`."""
+    """Sends `rate` requests of one batch a second. Latencies count from when a request was due, after `warmup`."""
     return _rawload(cluster, "latency", topic, seconds=cluster.options.seconds(seconds), acks=acks,
                     warmup=0 if cluster.options.quick else warmup, **arguments)
+
+
+@contextlib.contextmanager
+def unless_overloaded():
+    """A broker that falls far behind the rate of paced() has no latency. That is a result, not a failure."""
+    try:
+        yield
+    except Failed as failure:
+        if not re.search("overrun|acks missing", str(failure)):
+            raise
+        tools.log(f"    {failure}")
 
 
 def fetch(cluster, topic, seconds, **arguments):
@@ -152,7 +163,8 @@ def java_consume(cluster, topic, records, bootstrap=None, *arguments):
 
 def _costs(window, value_bytes):
     figures = window.close()
-    return figures | {"cpu_s_per_GB": figures["broker_cpu_s"] / value_bytes * 1e9}
+    return figures | {"cpu_s_per_GB": figures["broker_cpu_s"] / value_bytes * 1e9,
+                      "machine_s_per_GB": figures["machine_cpu_s"] / value_bytes * 1e9}
 
 
 # ---- Java programs

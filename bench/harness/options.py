@@ -12,6 +12,7 @@ class Options:
     retries: int
     millrace_settings: tuple[str, ...]
     partitions: tuple[int, ...]  # the sizes of the table `scale`
+    loads: tuple[str, ...] = ()  # the names of the measurements to run; empty for all
 
     def seconds(self, full):
         """The duration of a load that lasts `full` seconds in a full run."""

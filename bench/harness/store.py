@@ -3,6 +3,7 @@ import contextlib
 import os
 import shutil
 import subprocess
+from pathlib import Path
 
 from . import system, tools
 from .cluster import PORT
@@ -11,7 +12,8 @@ from .system import Failed, until
 
 MINIO_PORT, PROXY_PORT = PORT + 205, PORT + 206
 BUCKET, ACCESS_KEY_ID, SECRET = "records", "benchmark", "secret-of-the-benchmark"
-DATA = tools.SCRATCH / f"minio-{MINIO_PORT}"
+# In memory by default: on the disk of the node, the syncs of MinIO would delay its commits.
+DATA = Path(os.environ.get("BENCH_STORE_DIR", "/dev/shm")) / f"minio-{MINIO_PORT}"
 METHODS = b"GET /", b"PUT /", b"DELETE /"
 
 

@@ -82,7 +82,7 @@ class CpuWindow:
     def close(self):
         wall, broker, client, machine = (after - before for after, before in zip(self._read(), self.before))
         return {"wall_s": wall, "broker_cpu_s": broker, "broker_cores": broker / wall, "client_cpu_s": client,
-                "other_cores": max(0.0, machine - broker - client) / wall}
+                "machine_cpu_s": machine - client, "other_cores": max(0.0, machine - broker - client) / wall}
 
     def _read(self):
         usages = map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))

@@ -16,6 +16,7 @@ LIMITS_MB = 1500
 
 # Figures that many rows show: their description, and their names.
 THROUGHPUT = "MB/s; CPU s per GB", "MB_per_s", "cpu_s_per_GB"
+WRITE_THROUGHPUT = "MB/s; CPU s per GB; with the kernel", "MB_per_s", "cpu_s_per_GB", "machine_s_per_GB"
 ACK_LATENCY = "p50; p99 to the acknowledgement, ms", "ack_p50_ms", "ack_p99_ms"
 END_TO_END_LATENCY = "p50; p99 to the consumer, ms", "e2e_p50_ms", "e2e_p99_ms"
 
@@ -42,16 +43,19 @@ class Step:
     def run(self, options, repetition, results):
         # The order alternates, so that a machine that becomes slower or faster favours no target.
         for target in self.targets[::-1] if repetition % 2 else self.targets:
-            if options.only in (None, target.product):
+            if options.only in (None, target.product) and self._selected(options):
                 with failures_recorded(results, target.column):
                     self._measure(options, target, results)
+
+    def _selected(self, options):
+        return [measurement for measurement in self.measurements if is_selected(options, measurement)]
 
     def _measure(self, options, target, results):
         tools.log(f"  starting {target.column}")
         with Cluster(options, target, **self.cluster_arguments) as cluster:
             if self.warm:
                 load.warm_up(cluster)
-            for measurement in self.measurements:
+            for measurement in self._selected(options):
                 with failures_recorded(results, target.column, cluster):
                     for name, figures in measurement(cluster):
                         tools.log(f"    {name}")
@@ -65,7 +69,7 @@ class Limits:
     derive: Callable
 
     def run(self, options, _repetition, results):
-        if options.only:
+        if options.only or not is_selected(options, self.derive):
             return
         with failures_recorded(results, LIMIT):
             tools.log("  measuring the machine")
@@ -94,12 +98,18 @@ class Table:
         lines = [f"## {self.title}", "", _line("Load", "Figure", *columns)]
         lines.append("|---" * (2 + len(columns)) + "|")
         for row in self.rows:
-            lines.append(_line(row.label, row.description, *(row.cell(results, column) for column in columns)))
+            if any(cells := [row.cell(results, column) for column in columns]):
+                lines.append(_line(row.label, row.description, *cells))
         if (cores := results.max_other_cores()) > load.DISTURBED_CORES:
             lines += ["", f"Other processes, or threads of the kernel, used up to {cores:.1f} cores during a load."]
         for failure in results.failures:
             lines += ["", f"Failed: {failure}"]
         return "\n".join(lines) + "\n"
+
+
+def is_selected(options, measurement):
+    """A closure has the name of the function that has made it."""
+    return not options.loads or getattr(measurement, "func", measurement).__qualname__.split(".")[0] in options.loads
 
 
 @contextlib.contextmanager

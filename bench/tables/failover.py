@@ -30,6 +30,11 @@ def fault(name, how, hits_controller=False, rounds=ROUNDS):
     return measure
 
 
+def leader_killed(cluster):
+    """One round, which has several partitions."""
+    return fault("kill", signal.SIGKILL, rounds=1)(cluster)
+
+
 def one_round(cluster, how, hits_controller):
     """Returns the longest time without an acknowledgement for each partition that the victim led."""
     system.until(lambda: len(cluster.metadata("first").brokers) == cluster.nodes, 120, "all nodes registered")
@@ -97,7 +102,7 @@ class Probe(threading.Thread):
 TABLE = Table(
     "Failover",
     [KAFKA.column, MILLRACE.column],
-    [Step([KAFKA, MILLRACE], fault("kill", signal.SIGKILL), fault("controller", signal.SIGKILL, hits_controller=True),
+    [Step([KAFKA, MILLRACE], leader_killed, fault("controller", signal.SIGKILL, hits_controller=True),
           fault("stop", signal.SIGTERM), fault("pause", signal.SIGSTOP), nodes=3)],
     [Row("leader killed", "kill", *BLOCKED),
      Row("controller killed", "controller", *BLOCKED),

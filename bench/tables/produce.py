@@ -6,9 +6,9 @@ import string
 from concurrent.futures import ThreadPoolExecutor
 
 from harness import load, tools
-from harness.cluster import KAFKA, MILLRACE, UNSYNCED, Cluster
+from harness.cluster import COMPARED, UNSYNCED, Cluster
 from harness.load import RECORDS_IN_64_KIB
-from harness.table import ACK_LATENCY, LIMIT, THROUGHPUT, UNSYNCED_LIMIT, Limits, Row, Step, Table
+from harness.table import ACK_LATENCY, LIMIT, UNSYNCED_LIMIT, WRITE_THROUGHPUT, Limits, Row, Step, Table
 
 REQUESTS = "requests/s; CPU s per million", "req_per_s", "cpu_s_per_Mreq"
 TINY = {"conns": 16, "window": 16, "size": 100}
@@ -16,18 +16,21 @@ PAYLOAD_BYTES = 1000
 
 
 def small_batch(cluster):
-    yield "1k", load.on_new_topic(cluster, 16, load.produce, conns=16, window=16, seconds=8)
+    yield "1k", load.on_new_topic(cluster, 16, load.produce, conns=16, window=16, seconds=4)
 
 
 def large_batch(cluster):
     yield "64k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, records=RECORDS_IN_64_KIB,
-                                   requests=32_000, seconds=30)
+                                   requests=32_000, seconds=4)
 
 
 def many_batches(cluster):
-    yield "16x1k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, parts_per_req=16, seconds=8)
+    yield "16x1k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, parts_per_req=16, seconds=4)
+
+
+def largest_requests(cluster):
     yield "16x64k", load.on_new_topic(cluster, 16, load.produce, conns=4, window=3, records=RECORDS_IN_64_KIB,
-                                      parts_per_req=16, requests=2000, seconds=30)
+                                      parts_per_req=16, requests=2000, seconds=4)
 
 
 def java_16k(cluster):
@@ -61,7 +64,8 @@ def json_events():
 
 
 def ack_latency(cluster):
-    yield "ack", load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=12)
+    with load.unless_overloaded():
+        yield "ack", load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=8)
 
 
 def end_to_end_latency(cluster):
@@ -109,19 +113,20 @@ def limits(machine):
 
 TABLE = Table(
     "Producing to one node",
-    [KAFKA.column, MILLRACE.column, LIMIT, UNSYNCED.column, UNSYNCED_LIMIT],
-    [Step([KAFKA, MILLRACE, UNSYNCED], java_16k, java_64k, compressed, end_to_end_latency, ack_latency, tiny_requests,
-          many_batches, large_batch, small_batch, warm=True),
+    [*(target.column for target in COMPARED), LIMIT, UNSYNCED.column, UNSYNCED_LIMIT],
+    [Step([*COMPARED, UNSYNCED], java_16k, java_64k, compressed, end_to_end_latency, tiny_requests, small_batch,
+          ack_latency, many_batches, large_batch, largest_requests, warm=True),
      Limits(limits),
      event_loops(1),
      event_loops(2),
      Step([UNSYNCED._replace(column=UNSYNCED_LIMIT)], two_brokers, settings=["num.network.threads=1"])],
-    [Row("one 1 KiB record per request", "1k", *THROUGHPUT),
-     Row("16 batches of 1 KiB per request", "16x1k", *THROUGHPUT),
-     Row("one batch of 64 KiB per request", "64k", *THROUGHPUT),
-     Row("16 batches of 64 KiB per request", "16x64k", *THROUGHPUT),
-     Row("Java producer, 16 KiB batches", "java16k", *THROUGHPUT),
-     Row("Java producer, 64 KiB batches", "java64k", *THROUGHPUT),
+    [Row("one 1 KiB record per request", "1k", *WRITE_THROUGHPUT),
+     Row("16 batches of 1 KiB per request", "16x1k", *WRITE_THROUGHPUT),
+     Row("one batch of 64 KiB per request", "64k", *WRITE_THROUGHPUT),
+     Row("16 batches of 64 KiB per request", "16x64k", *WRITE_THROUGHPUT),
+     Row("the same", "16x64k", "records/s", "rec_per_s"),
+     Row("Java producer, 16 KiB batches", "java16k", *WRITE_THROUGHPUT),
+     Row("Java producer, 64 KiB batches", "java64k", *WRITE_THROUGHPUT),
      Row("Java producer, lz4; zstd", "lz4 zstd", "CPU s per GB, uncompressed", "cpu_s_per_GB"),
      Row("one 100-byte record per request", "100b", "CPU s per million", "cpu_s_per_Mreq"),
      Row("the same, one event loop", "loops1", *REQUESTS),

@@ -23,7 +23,7 @@ def full_speed(cluster):
     for name, records, requests in (("64k", RECORDS_IN_64_KIB, 24_000), ("1k", 1, 300_000)):
         with cluster.topic(16) as topic:
             load.produce(cluster, topic, conns=8, window=16, records=records, requests=requests, seconds=60)
-            yield name, load.undisturbed(cluster, lambda: load.fetch(cluster, topic, conns=4, seconds=8))
+            yield name, load.undisturbed(cluster, lambda: load.fetch(cluster, topic, conns=4, seconds=3))
 
 
 def over_tls(cluster):
@@ -70,7 +70,7 @@ def limits(machine):
 TABLE = Table(
     "Reading",
     [KAFKA.column, MILLRACE.column, LIMIT],
-    [Step([KAFKA, MILLRACE], java_consumer, full_speed, warm=True, settings=["log.durability=page-cache"]),
+    [Step([KAFKA, MILLRACE], java_consumer, full_speed, warm=True),
      Limits(limits),
      Step([KAFKA, MILLRACE], over_tls, ten_consumers, thousand_consumers, tls=True)],
     [Row("1 KiB batches", "1k", *THROUGHPUT),

@@ -1,14 +1,16 @@
 """Three nodes with three replicas of each partition, and a node that catches up after a restart."""
 from harness import load, system
-from harness.cluster import KAFKA, MILLRACE
+from harness.cluster import COMPARED, MILLRACE
 from harness.load import ALL
-from harness.table import ACK_LATENCY, LIMIT, THROUGHPUT, Limits, Row, Step, Table
+from harness.table import ACK_LATENCY, LIMIT, WRITE_THROUGHPUT, Limits, Row, Step, Table
 
 from .produce import receive_and_write
 
 NODES, PARTITIONS = 3, 12
 REPLICATED = {"conns": 4, "window": 2, "parts_per_req": 4, "acks": ALL}
 CATCH_UP_LIMIT_S = 600
+RATES_MB, RECORDS_IN_16_KIB = (4, 8, 16, 32, 48, 64, 96), 15
+GOOD_P99_MS, OVERLOADED_P50_MS = 10, 50
 
 
 def java_producer(cluster):
@@ -16,30 +18,36 @@ def java_producer(cluster):
         yield f"java{kib}k", load.on_new_topic(cluster, PARTITIONS, load.java_produce, records=400_000, batch_kib=kib)
 
 
-def saturated(cluster):
-    yield "saturated", load.on_new_topic(cluster, PARTITIONS, load.produce, records=load.RECORDS_IN_64_KIB,
-                                         requests=6000, seconds=30, **REPLICATED)
-
-
-def latency(cluster):
-    yield "paced", load.on_new_topic(cluster, PARTITIONS, load.paced, conns=2, rate=500, seconds=12, consume=True)
-
-
 def steady_state(cluster):
-    """After a minute and a half of the same loads on one topic. Each consumer first reads all that the topic has."""
-    with cluster.topic(PARTITIONS) as topic:
-        def paced(rate, seconds=15):
-            return load.paced(cluster, topic, conns=2, rate=rate, seconds=seconds, consume=True)
+    """After a minute of the same kinds of requests."""
+    def paced(rate, seconds):
+        return load.paced(cluster, cluster.create_topic(PARTITIONS), conns=2, rate=rate, seconds=seconds, consume=True)
 
-        def full_speed():
-            return load.produce(cluster, topic, records=load.RECORDS_IN_64_KIB, requests=6000, seconds=15, **REPLICATED)
+    def full_speed(seconds):
+        return load.produce(cluster, topic, records=load.RECORDS_IN_64_KIB, seconds=seconds, **REPLICATED)
 
-        full_speed()
-        paced(1000, seconds=45)
-        paced(500, seconds=30)
-        for rate in (500, 1000):
-            yield f"steady{rate}", load.undisturbed(cluster, lambda: paced(rate))
-        yield "steady_saturated", load.undisturbed(cluster, full_speed)
+    topic = cluster.create_topic(PARTITIONS)
+    full_speed(10)
+    load.produce(cluster, topic, conns=2, window=1, acks=ALL, seconds=35)
+    paced(500, seconds=15)
+    yield "paced", load.undisturbed(cluster, lambda: paced(500, seconds=8))
+    yield from rising_rates(cluster, topic)
+    yield "saturated", load.undisturbed(cluster, lambda: full_speed(7))
+
+
+def rising_rates(cluster, topic):
+    """Ends with the first rate that the cluster cannot keep."""
+    best_mb = 0
+    with load.unless_overloaded():
+        for megabytes in RATES_MB:
+            figures = load.paced(cluster, topic, conns=2, records=RECORDS_IN_16_KIB, seconds=3.5, warmup=0.5,
+                                 rate=megabytes * 1e6 / RECORDS_IN_16_KIB / load.KIB)
+            yield f"rate{megabytes}", figures
+            if figures["ack_p99_ms"] < GOOD_P99_MS:
+                best_mb = megabytes
+            if figures["ack_p50_ms"] > OVERLOADED_P50_MS:
+                break
+    yield "best", {"MB_per_s": best_mb}
 
 
 def catching_up(name, gigabytes):
@@ -78,23 +86,19 @@ def limits(machine):
 
 TABLE = Table(
     "Three nodes",
-    [KAFKA.column, MILLRACE.column, LIMIT],
-    [Step([KAFKA, MILLRACE], steady_state, nodes=NODES, warm=True),
-     Step([KAFKA, MILLRACE], java_producer, saturated, latency, nodes=NODES, warm=True),
+    [*(target.column for target in COMPARED), LIMIT],
+    [Step(COMPARED, steady_state, java_producer, nodes=NODES),
      Limits(limits),
      Step([MILLRACE], catching_up("limited", gigabytes=1.5), nodes=NODES, warm=True),
      Step([MILLRACE], catching_up("unlimited", gigabytes=4), nodes=NODES, warm=True,
           settings=["replica.catchup.bytes.per.second=0"])],
-    [Row("warm nodes, 500 records a second, and a consumer", "steady500", *ACK_LATENCY),
-     Row("the same", "steady500", "CPU s per million", "cpu_s_per_Mreq"),
-     Row("warm nodes, 1,000 records a second, and a consumer", "steady1000", *ACK_LATENCY),
-     Row("warm nodes, 64 KiB batches at full speed", "steady_saturated", *THROUGHPUT),
-     Row("Java producer, 16 KiB batches", "java16k", *THROUGHPUT),
-     Row("Java producer, 64 KiB batches", "java64k", *THROUGHPUT),
-     Row("64 KiB batches at full speed", "saturated", *THROUGHPUT),
-     Row("500 records a second, one per request, and a consumer", "paced", "p99 to the acknowledgement, ms",
-         "ack_p99_ms"),
+    [Row("500 records a second, one per request, and a consumer", "paced", *ACK_LATENCY),
      Row("the same", "paced", "CPU s per million", "cpu_s_per_Mreq"),
+     *(Row(f"16 KiB batches at {megabytes} MB/s", f"rate{megabytes}", *ACK_LATENCY) for megabytes in RATES_MB),
+     Row(f"the highest of these rates with a p99 below {GOOD_P99_MS} ms", "best", "MB/s", "MB_per_s"),
+     Row("64 KiB batches at full speed", "saturated", *WRITE_THROUGHPUT),
+     Row("Java producer, 16 KiB batches", "java16k", *WRITE_THROUGHPUT),
+     Row("Java producer, 64 KiB batches", "java64k", *WRITE_THROUGHPUT),
      Row("500 records a second, all nodes in sync", "limited_before", *ACK_LATENCY),
      Row("the same, one node down", "limited_down", *ACK_LATENCY),
      Row("the same, while it catches up on 1.5 GB", "limited_during", *ACK_LATENCY),
