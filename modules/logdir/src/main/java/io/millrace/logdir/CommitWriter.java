@@ -236,9 +236,7 @@ final class CommitWriter implements CommitScheduler.Committer {
         if (logDir.health().failure() != null) return List.of();
         for (var batch : batches) batch.log().setCommittedEnd(batch.end());
         isRetrying = false;
-        long durationNs = logDir.clock().monotonicNs() - startNs;
-        logDir.metrics().commitDuration().observeNs(durationNs);
-        logDir.commitPriority().slowCommits().onCommit(durationNs);
+        logDir.metrics().commitDuration().observeNs(logDir.clock().monotonicNs() - startNs);
         reclaimer.scheduleIfUseful();
         return batches;
     }

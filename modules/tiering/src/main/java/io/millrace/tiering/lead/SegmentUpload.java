@@ -13,7 +13,6 @@ import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ObjectBuilder;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.write.ManifestChange;
-import io.millrace.tiering.write.ObjectWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,14 +59,9 @@ final class SegmentUpload {
     }
 
     /// @param firstOffset the first offset that the object is to cover
-    Promise<StoreResult<RemoteObject>> run(ManifestChange change, ObjectWriter writer, long firstOffset) {
+    Promise<StoreResult<RemoteObject>> run(ManifestChange change, long firstOffset) {
         var verified = Steps.whileTrue(
-                        () -> !export.isDone() && !builder.isFull(),
-                        () -> writer.whenMayRead(
-                                        builder.chunks().isEmpty()
-                                                ? 0
-                                                : access.config().sizes().chunkBytes())
-                                .flatMap(_ -> access.onFileThread(this::readChunk)))
+                        () -> !export.isDone() && !builder.isFull(), () -> access.onFileThread(this::readChunk))
                 .map(this::checkLog);
         var written = StoreResult.then(
                 verified,

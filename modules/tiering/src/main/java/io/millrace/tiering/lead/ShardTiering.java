@@ -16,7 +16,6 @@ import io.millrace.replica.WakeSchedule;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
-import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.read.Downloads;
 import io.millrace.tiering.read.Manifests;
 import io.millrace.tiering.read.StoreReader;
@@ -51,21 +50,10 @@ public final class ShardTiering implements WakeSchedule.Duty {
     ///
     /// @param isCompacting a compaction takes much memory, so the node runs one at a time
     public record Shared(
-            int loopCount,
-            ByteRateLimiter uploadRate,
-            ByteRateLimiter downloadRate,
-            TransferPace uploadPace,
-            TransferPace downloadPace,
-            AtomicBoolean isCompacting) {
+            int loopCount, ByteRateLimiter uploadRate, ByteRateLimiter downloadRate, AtomicBoolean isCompacting) {
 
-        public Shared(int loopCount, TransferPace uploadPace, TransferPace downloadPace) {
-            this(
-                    loopCount,
-                    new ByteRateLimiter(),
-                    new ByteRateLimiter(),
-                    uploadPace,
-                    downloadPace,
-                    new AtomicBoolean());
+        public Shared(int loopCount) {
+            this(loopCount, new ByteRateLimiter(), new ByteRateLimiter(), new AtomicBoolean());
         }
     }
 
@@ -88,14 +76,10 @@ public final class ShardTiering implements WakeSchedule.Duty {
 
     public ShardTiering(StoreAccess access, Shared shared) {
         var manifests = new Manifests(access, shared.loopCount());
-        var downloads = new Downloads(access, shared.downloadRate(), shared.downloadPace(), shared.loopCount());
+        var downloads = new Downloads(access, shared.downloadRate(), shared.loopCount());
         this.access = access;
         this.context = new WriteContext(
-                access,
-                manifests,
-                downloads,
-                new ObjectWriter(access, shared.uploadRate(), shared.uploadPace()),
-                new Garbage(access));
+                access, manifests, downloads, new ObjectWriter(access, shared.uploadRate()), new Garbage(access));
         this.reader = new StoreReader(access, manifests, downloads, shared.loopCount());
         this.turns = new PartitionLeader.Turns(
                 new Permits(MAX_CHANGES),
