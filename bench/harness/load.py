@@ -12,6 +12,7 @@ import time
 from . import system, tools
 from .cluster import partitions_by_leader
 from .protocol import NOT_LEADER
+from .results import OVERLOADED
 from .system import CpuWindow, Failed
 
 KIB = 1024
@@ -20,6 +21,8 @@ ALL = -1  # acks
 DISTURBED_CORES = 0.35  # other processes that use more than this make throughput and latency unreliable
 QUIET_WAIT_S = 10
 LEADER_MOVE_RETRIES = 3
+NO_LATENCY = {"ack_p50_ms": OVERLOADED, "ack_p99_ms": OVERLOADED}
+WARM_UP_PASSES_PER_NODE = 2
 
 
 def undisturbed(cluster, run):
@@ -45,13 +48,15 @@ def wait_until_quiet(cluster):
 
 
 def warm_up(cluster):
-    """Runs each kind of load once, so that the broker's JIT has compiled its code."""
-    acks = 1 if cluster.nodes == 1 else ALL
-    with cluster.topic(12) as topic:
-        produce(cluster, topic, conns=4, window=8, records=15, acks=acks, requests=20_000, seconds=8)
-        produce(cluster, topic, conns=8, window=16, size=100, acks=acks, requests=200_000, seconds=8)
-        fetch(cluster, topic, conns=4, seconds=1)
-        paced(cluster, topic, conns=4, rate=2000, seconds=3, consume=True)
+    """Runs each kind of load, so that the brokers' JIT has compiled their code: for about a minute for each node.
+    Kafka does not sync meanwhile, because it would get through too few requests."""
+    for _ in range(cluster.options.count(WARM_UP_PASSES_PER_NODE * cluster.nodes)):
+        with cluster.topic(12, {"flush.messages": 2**63 - 1}) as topic:
+            unless_overloaded(lambda: paced(cluster, topic, conns=2, rate=500, seconds=8, consume=True))
+            produce(cluster, topic, conns=4, window=8, records=15, acks=ALL, requests=20_000, seconds=4)
+            produce(cluster, topic, conns=2, window=1, acks=ALL, seconds=10)
+            produce(cluster, topic, conns=8, window=16, size=100, acks=ALL, seconds=5)
+            fetch(cluster, topic, conns=4, seconds=1)
 
 
 # ---- rawload; the keyword arguments are its options
@@ -76,15 +81,15 @@ def paced(cluster, topic, seconds, warmup=2, acks=ALL, **arguments):
                     warmup=0 if cluster.options.quick else warmup, **arguments)
 
 
-@contextlib.contextmanager
-def unless_overloaded():
+def unless_overloaded(run):
     """A broker that falls far behind the rate of paced() has no latency. That is a result, not a failure."""
     try:
-        yield
+        return run()
     except Failed as failure:
         if not re.search("overrun|acks missing", str(failure)):
             raise
         tools.log(f"    {failure}")
+        return NO_LATENCY
 
 
 def fetch(cluster, topic, seconds, **arguments):

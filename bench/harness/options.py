@@ -13,6 +13,10 @@ class Options:
     millrace_settings: tuple[str, ...]
     partitions: tuple[int, ...]  # the sizes of the table `scale`
     loads: tuple[str, ...] = ()  # the names of the measurements to run; empty for all
+    rounds: int = 1  # of the measurements on warm brokers
+
+    def selects(self, name):
+        return not self.loads or name in self.loads
 
     def seconds(self, full):
         """The duration of a load that lasts `full` seconds in a full run."""

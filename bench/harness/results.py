@@ -1,20 +1,27 @@
 """The figures of one table."""
+import math
 import statistics
+
+OVERLOADED = "overloaded"  # instead of a latency
 
 
 class Results:
-    def __init__(self):
-        self.figures = {}  # column -> "load.figure" -> a value for each repetition
+    def __init__(self, figures=None):
+        self.figures = figures or {}  # column -> "load.figure" -> a value for each repetition
         self.failures = []
 
     def add(self, column, load, figures):
         for name, value in figures.items():
-            if isinstance(value, (int, float)):
+            if isinstance(value, (int, float)) or value == OVERLOADED:
                 self.figures.setdefault(column, {}).setdefault(f"{load}.{name}", []).append(value)
+
+    def values(self, column, key):
+        """The latency of an overloaded broker is infinite."""
+        return [math.inf if value == OVERLOADED else value for value in self.figures.get(column, {}).get(key, [])]
 
     def median(self, column, key):
         """None if the figure was not measured."""
-        values = self.figures.get(column, {}).get(key)
+        values = self.values(column, key)
         return statistics.median(values) if values else None
 
     def max_other_cores(self):

@@ -5,11 +5,13 @@ refers to a figure as "load.figure".
 """
 import contextlib
 import json
+import math
 from dataclasses import dataclass
 from typing import Callable
 
 from . import load, system, tools
 from .cluster import Cluster
+from .results import OVERLOADED
 
 LIMIT, UNSYNCED_LIMIT = "Limit", "Limit, no sync"
 LIMITS_MB = 1500
@@ -30,6 +32,8 @@ class Row:
 
     def cell(self, results, column):
         values = [results.median(column, key) for key in self.keys]
+        if math.inf in values:
+            return OVERLOADED
         return "; ".join(map(_number, values)) if any(value is not None for value in values) else ""
 
 
@@ -39,23 +43,22 @@ class Step:
     def __init__(self, targets, *measurements, warm=False, **cluster_arguments):
         self.targets, self.measurements, self.warm = targets, measurements, warm
         self.cluster_arguments = cluster_arguments
+        self.names = [name_of(measurement) for measurement in measurements]
 
     def run(self, options, repetition, results):
         # The order alternates, so that a machine that becomes slower or faster favours no target.
         for target in self.targets[::-1] if repetition % 2 else self.targets:
-            if options.only in (None, target.product) and self._selected(options):
+            if options.only in (None, target.product):
                 with failures_recorded(results, target.column):
                     self._measure(options, target, results)
-
-    def _selected(self, options):
-        return [measurement for measurement in self.measurements if is_selected(options, measurement)]
 
     def _measure(self, options, target, results):
         tools.log(f"  starting {target.column}")
         with Cluster(options, target, **self.cluster_arguments) as cluster:
             if self.warm:
                 load.warm_up(cluster)
-            for measurement in self._selected(options):
+            selected = [measurement for measurement in self.measurements if options.selects(name_of(measurement))]
+            for measurement in selected * (options.rounds if self.warm else 1):
                 with failures_recorded(results, target.column, cluster):
                     for name, figures in measurement(cluster):
                         tools.log(f"    {name}")
@@ -67,10 +70,13 @@ class Limits:
     """A step that measures the machine. derive() takes the lines of programs/limits.c by their names, and yields a
     column, the names of loads, and their figures."""
     derive: Callable
+    names = ("limits",)
 
     def run(self, options, _repetition, results):
-        if options.only or not is_selected(options, self.derive):
-            return
+        for _ in range(0 if options.only else options.rounds):
+            self._measure(options, results)
+
+    def _measure(self, options, results):
         with failures_recorded(results, LIMIT):
             tools.log("  measuring the machine")
             printed = tools.output(tools.SCRATCH / "limits", tools.SCRATCH, options.count(LIMITS_MB))
@@ -91,15 +97,17 @@ class Table:
 
     def measure(self, options, repetition, results):
         for step in self.steps:
-            step.run(options, repetition, results)
+            if any(map(options.selects, step.names)):
+                step.run(options, repetition, results)
 
     def markdown(self, results):
         columns = self.columns or list(results.figures)
         lines = [f"## {self.title}", "", _line("Load", "Figure", *columns)]
         lines.append("|---" * (2 + len(columns)) + "|")
         for row in self.rows:
-            if any(cells := [row.cell(results, column) for column in columns]):
-                lines.append(_line(row.label, row.description, *cells))
+            cells = {column: row.cell(results, column) for column in columns}
+            if any(cell for column, cell in cells.items() if column not in (LIMIT, UNSYNCED_LIMIT)):
+                lines.append(_line(row.label, row.description, *cells.values()))
         if (cores := results.max_other_cores()) > load.DISTURBED_CORES:
             lines += ["", f"Other processes, or threads of the kernel, used up to {cores:.1f} cores during a load."]
         for failure in results.failures:
@@ -107,9 +115,9 @@ class Table:
         return "\n".join(lines) + "\n"
 
 
-def is_selected(options, measurement):
+def name_of(measurement):
     """A closure has the name of the function that has made it."""
-    return not options.loads or getattr(measurement, "func", measurement).__qualname__.split(".")[0] in options.loads
+    return getattr(measurement, "func", measurement).__qualname__.split(".")[0]
 
 
 @contextlib.contextmanager

@@ -13,6 +13,7 @@ TIMES = "ms: done; on all nodes; longest iteration; its CPU", "committed_ms", "m
 
 class ScriptedCluster:
     """A step without brokers: the program has its own nodes."""
+    names = ("controller",)
 
     def run(self, options, _repetition, results):
         if options.only not in (None, MILLRACE.product):

@@ -20,10 +20,10 @@ PROBE_INTERVAL_S, PROBE_TIMEOUT_S = 0.025, 1
 BLOCKED = "writes blocked, median; maximum, s", "median_s", "max_s"
 
 
-def fault(name, how, hits_controller=False, rounds=ROUNDS):
+def fault(name, how, hits_controller=False):
     def measure(cluster):
         gaps = []
-        for _ in range(cluster.options.count(rounds)):
+        for _ in range(cluster.options.count(ROUNDS)):
             cluster.restart_ended_node()
             gaps += one_round(cluster, how, hits_controller)
         yield name, {"median_s": statistics.median(gaps), "max_s": max(gaps)}
@@ -31,8 +31,7 @@ def fault(name, how, hits_controller=False, rounds=ROUNDS):
 
 
 def leader_killed(cluster):
-    """One round, which has several partitions."""
-    return fault("kill", signal.SIGKILL, rounds=1)(cluster)
+    return fault("kill", signal.SIGKILL)(cluster)
 
 
 def one_round(cluster, how, hits_controller):

@@ -10,7 +10,7 @@ from harness.copiers import Link, MirrorMaker
 from harness.protocol import batch_of
 from harness.proxy import DelayingProxy
 from harness.system import Failed, until
-from harness.table import THROUGHPUT, Row, Table, failures_recorded, is_selected
+from harness.table import THROUGHPUT, Row, Table, failures_recorded, name_of
 
 PARTITIONS, PROMOTED_PARTITIONS = 8, 1000
 BACKLOG_GB, PACED_RECORD_BYTES = 2, 64 * load.KIB
@@ -23,9 +23,10 @@ class Pair:
 
     def __init__(self, copiers, measurement, delay_s=0):
         self.copiers, self.measurement, self.delay_s = copiers, measurement, delay_s
+        self.names = [name_of(measurement)]
 
     def run(self, options, repetition, results):
-        if options.only == "kafka" or not is_selected(options, self.measurement):
+        if options.only == "kafka":
             return
         settings = [f"advertised.listeners=PLAINTEXT://127.0.0.1:{PROXY_PORT}"] if self.delay_s else []
         with (DelayingProxy(PROXY_PORT, PORT, 0) as proxy, Cluster(options, MILLRACE, settings=settings) as source,

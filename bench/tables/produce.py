@@ -16,21 +16,21 @@ PAYLOAD_BYTES = 1000
 
 
 def small_batch(cluster):
-    yield "1k", load.on_new_topic(cluster, 16, load.produce, conns=16, window=16, seconds=4)
+    yield "1k", load.on_new_topic(cluster, 16, load.produce, conns=16, window=16, seconds=8)
 
 
 def large_batch(cluster):
     yield "64k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, records=RECORDS_IN_64_KIB,
-                                   requests=32_000, seconds=4)
+                                   requests=32_000, seconds=10)
 
 
 def many_batches(cluster):
-    yield "16x1k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, parts_per_req=16, seconds=4)
+    yield "16x1k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, parts_per_req=16, seconds=8)
 
 
 def largest_requests(cluster):
     yield "16x64k", load.on_new_topic(cluster, 16, load.produce, conns=4, window=3, records=RECORDS_IN_64_KIB,
-                                      parts_per_req=16, requests=2000, seconds=4)
+                                      parts_per_req=16, requests=2000, seconds=10)
 
 
 def java_16k(cluster):
@@ -64,8 +64,8 @@ def json_events():
 
 
 def ack_latency(cluster):
-    with load.unless_overloaded():
-        yield "ack", load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=8)
+    yield "ack", load.unless_overloaded(
+        lambda: load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=12))
 
 
 def end_to_end_latency(cluster):

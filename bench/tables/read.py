@@ -23,7 +23,7 @@ def full_speed(cluster):
     for name, records, requests in (("64k", RECORDS_IN_64_KIB, 24_000), ("1k", 1, 300_000)):
         with cluster.topic(16) as topic:
             load.produce(cluster, topic, conns=8, window=16, records=records, requests=requests, seconds=60)
-            yield name, load.undisturbed(cluster, lambda: load.fetch(cluster, topic, conns=4, seconds=3))
+            yield name, load.undisturbed(cluster, lambda: load.fetch(cluster, topic, conns=4, seconds=8))
 
 
 def over_tls(cluster):

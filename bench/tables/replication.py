@@ -1,4 +1,6 @@
 """Three nodes with three replicas of each partition, and a node that catches up after a restart."""
+import itertools
+
 from harness import load, system
 from harness.cluster import COMPARED, MILLRACE
 from harness.load import ALL
@@ -9,7 +11,7 @@ from .produce import receive_and_write
 NODES, PARTITIONS = 3, 12
 REPLICATED = {"conns": 4, "window": 2, "parts_per_req": 4, "acks": ALL}
 CATCH_UP_LIMIT_S = 600
-RATES_MB, RECORDS_IN_16_KIB = (4, 8, 16, 32, 48, 64, 96), 15
+RATES_MB, RECORDS_IN_16_KIB = (2, 4, 8, 16, 32, 64, 128), 15
 GOOD_P99_MS, OVERLOADED_P50_MS = 10, 50
 
 
@@ -18,36 +20,38 @@ def java_producer(cluster):
         yield f"java{kib}k", load.on_new_topic(cluster, PARTITIONS, load.java_produce, records=400_000, batch_kib=kib)
 
 
-def steady_state(cluster):
-    """After a minute of the same kinds of requests."""
-    def paced(rate, seconds):
-        return load.paced(cluster, cluster.create_topic(PARTITIONS), conns=2, rate=rate, seconds=seconds, consume=True)
-
-    def full_speed(seconds):
-        return load.produce(cluster, topic, records=load.RECORDS_IN_64_KIB, seconds=seconds, **REPLICATED)
-
-    topic = cluster.create_topic(PARTITIONS)
-    full_speed(10)
-    load.produce(cluster, topic, conns=2, window=1, acks=ALL, seconds=35)
-    paced(500, seconds=15)
-    yield "paced", load.undisturbed(cluster, lambda: paced(500, seconds=8))
-    yield from rising_rates(cluster, topic)
-    yield "saturated", load.undisturbed(cluster, lambda: full_speed(7))
+def latency(cluster):
+    yield "paced", load.unless_overloaded(
+        lambda: load.on_new_topic(cluster, PARTITIONS, load.paced, conns=2, rate=500, seconds=12, consume=True))
 
 
-def rising_rates(cluster, topic):
-    """Ends with the first rate that the cluster cannot keep."""
-    best_mb = 0
-    with load.unless_overloaded():
+def saturated(cluster):
+    yield "saturated", load.on_new_topic(cluster, PARTITIONS, load.produce, records=load.RECORDS_IN_64_KIB,
+                                         requests=6000, seconds=15, **REPLICATED)
+
+
+def rising_rates(cluster):
+    """Beyond the first rate at which requests queue up, a cluster counts as overloaded."""
+    keeps_up = True
+    with cluster.topic(PARTITIONS) as topic:
+        load.wait_until_quiet(cluster)
         for megabytes in RATES_MB:
-            figures = load.paced(cluster, topic, conns=2, records=RECORDS_IN_16_KIB, seconds=3.5, warmup=0.5,
-                                 rate=megabytes * 1e6 / RECORDS_IN_16_KIB / load.KIB)
+            figures = load.NO_LATENCY if not keeps_up else load.unless_overloaded(
+                lambda: load.paced(cluster, topic, conns=2, records=RECORDS_IN_16_KIB, seconds=8, warmup=1,
+                                   rate=megabytes * 1e6 / RECORDS_IN_16_KIB / load.KIB))
             yield f"rate{megabytes}", figures
-            if figures["ack_p99_ms"] < GOOD_P99_MS:
-                best_mb = megabytes
-            if figures["ack_p50_ms"] > OVERLOADED_P50_MS:
-                break
-    yield "best", {"MB_per_s": best_mb}
+            keeps_up = figures != load.NO_LATENCY and figures["ack_p50_ms"] < OVERLOADED_P50_MS
+
+
+class HighestGoodRate:
+    """A row with the rate up to which the median p99 stays below GOOD_P99_MS."""
+    label, description = f"the highest rate up to which the p99 stays below {GOOD_P99_MS} ms", "MB/s"
+
+    def cell(self, results, column):
+        p99s = {megabytes: results.median(column, f"rate{megabytes}.ack_p99_ms") for megabytes in RATES_MB}
+        if None in p99s.values():
+            return ""
+        return str(max(itertools.takewhile(lambda megabytes: p99s[megabytes] < GOOD_P99_MS, p99s), default="none"))
 
 
 def catching_up(name, gigabytes):
@@ -87,7 +91,7 @@ def limits(machine):
 TABLE = Table(
     "Three nodes",
     [*(target.column for target in COMPARED), LIMIT],
-    [Step(COMPARED, steady_state, java_producer, nodes=NODES),
+    [Step(COMPARED, saturated, rising_rates, latency, java_producer, nodes=NODES, warm=True),
      Limits(limits),
      Step([MILLRACE], catching_up("limited", gigabytes=1.5), nodes=NODES, warm=True),
      Step([MILLRACE], catching_up("unlimited", gigabytes=4), nodes=NODES, warm=True,
@@ -95,7 +99,7 @@ TABLE = Table(
     [Row("500 records a second, one per request, and a consumer", "paced", *ACK_LATENCY),
      Row("the same", "paced", "CPU s per million", "cpu_s_per_Mreq"),
      *(Row(f"16 KiB batches at {megabytes} MB/s", f"rate{megabytes}", *ACK_LATENCY) for megabytes in RATES_MB),
-     Row(f"the highest of these rates with a p99 below {GOOD_P99_MS} ms", "best", "MB/s", "MB_per_s"),
+     HighestGoodRate(),
      Row("64 KiB batches at full speed", "saturated", *WRITE_THROUGHPUT),
      Row("Java producer, 16 KiB batches", "java16k", *WRITE_THROUGHPUT),
      Row("Java producer, 64 KiB batches", "java64k", *WRITE_THROUGHPUT),

@@ -28,6 +28,7 @@ DURATION = "s; CPU s", "wall_s", "broker_cpu_s"
 
 class Sizes:
     """A step that fills a column for each broker and each number of partitions."""
+    names = ("life_cycle",)
 
     def run(self, options, repetition, results):
         for topics in sorted({options.count(size // PER_TOPIC) for size in options.partitions}):

@@ -16,7 +16,7 @@ NO_STORE, MINIO = Target("No store", "target"), Target("MinIO", "target")
 SEGMENT_BYTES = 128 << 20
 UPLOADED_GB, BACKGROUND_GB, MOVED_GB = 2, 2, 10  # each is several times the node's cache
 DELAY_S = 0.05
-READ_S, PACED_S, RATE = 4, 7, 2000
+READ_S, PACED_S, RATE = 8, 12, 2000
 UPLOAD_LIMIT_S = 900
 FEW_OBJECTS, MANY_OBJECTS, FOLDER = 1000, 1_000_000, tools.SCRATCH / "many-objects"
 UPLOADED = "millrace_object_store_uploaded_bytes_total"
@@ -79,6 +79,7 @@ def latencies(cluster, tiered):
     backlog.start_upload()
     figures = produce()
     yield "uploading", figures | {"background_MB_per_s": backlog.uploaded_bytes() / 1e6 / figures["wall_s"]}
+    backlog.await_upload()
 
 
 def distant_reads(cluster, minio):
@@ -203,7 +204,7 @@ TABLE = Table(
     [NO_STORE.column, MINIO.column],
     [Step([NO_STORE], start_and_restart),
      StoreStep(starts),
-     StoreStep(transfers),
+     StoreStep(transfers, warm=True),
      StoreStep(distant_reads, port=store.PROXY_PORT),
      StoreStep(move, nodes=3),
      Step([MINIO], many_objects, settings=[f"object.store.url={FOLDER.as_uri()}"])],

@@ -1,6 +1,5 @@
-# Sourced by the scripts of the targets: starts and stops nodes of the unpacked distribution.
+# Sourced by the scripts beside it: starts and stops nodes of the unpacked distribution.
 #
-# A target sets OPTIONS to its options for `millrace start`, in addition to those here.
 # BENCH_STATE is the directory for data, logs and the files `pids` and `bootstrap`; BENCH_PORT the port (19192);
 # BENCH_SETTINGS more settings, as `name=value` separated by spaces. With BENCH_KEYSTORE, a PKCS12 file whose password
 # is `benchmark`, a node also accepts TLS, on its port plus 9.
@@ -27,17 +26,17 @@ start_single() {
 
 # start_node STATE DATA LOG PORT OPTION..: starts a node in the background, and prints its pid.
 start_node() {
-  local state=$1 data=$2 log=$3 port=$4 setting
+  local state=$1 data=$2 log=$3 port=$4 setting options=()
   shift 4
   local listen=(--listen "127.0.0.1:$port")
   if [ -n "${BENCH_KEYSTORE:-}" ]; then
     listen=(--set "listeners=PLAINTEXT://127.0.0.1:$port,SSL://127.0.0.1:$((port + 9))"
       --set "ssl.keystore.location=$BENCH_KEYSTORE" --set ssl.keystore.password=benchmark)
   fi
-  for setting in ${BENCH_SETTINGS:-}; do OPTIONS+=(--set "$setting"); done
+  for setting in ${BENCH_SETTINGS:-}; do options+=(--set "$setting"); done
   setsid nohup "$MILLRACE" start --data "$state/$data" "${listen[@]}" --http 127.0.0.1:0 \
     --set auto.create.topics.enable=false --set group.initial.rebalance.delay.ms=0 \
-    --set log.segment.delete.delay.ms=1000 "$@" "${OPTIONS[@]}" >>"$state/$log" 2>&1 </dev/null &
+    --set log.segment.delete.delay.ms=1000 "$@" "${options[@]}" >>"$state/$log" 2>&1 </dev/null &
   echo $!
 }
 
