@@ -114,10 +114,20 @@ public interface Disk {
         var file = openToAppend(path);
         try {
             delete(path);
-            return file;
         } catch (IOException e) {
             file.close();
             throw e;
         }
+        return new ForwardingDisk.ForwardingFile(file) {
+            @Override
+            public void close() throws IOException {
+                closeDeleted(file);
+            }
+        };
+    }
+
+    /// Closes a file that has no name, perhaps in the background: freeing its space can wait for the disk.
+    default void closeDeleted(DiskFile file) throws IOException {
+        file.close();
     }
 }

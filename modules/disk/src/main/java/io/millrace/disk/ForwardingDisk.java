@@ -70,6 +70,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void closeDeleted(DiskFile file) throws IOException {
+        disk.closeDeleted(file);
+    }
+
+    @Override
     public void deleteGradually(Path file) throws IOException {
         disk.deleteGradually(file);
     }

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Deletes the large files of one file system without delaying its syncs for long (docs/decisions/0019). The name of a
 /// file is removed at once. Then a background thread frees its space in steps, with pauses between them.
@@ -35,6 +37,8 @@ final class GradualDeletion {
     private static final long MIN_PAUSE_NS = 1_000_000;
     private static final long MAX_PAUSE_NS = 100_000_000;
     private static final long THREAD_IDLE_TIMEOUT_SECONDS = 30;
+
+    private static final Logger LOG = LoggerFactory.getLogger(GradualDeletion.class);
 
     private final Executor thread;
     private final LongConsumer pause;
@@ -85,6 +89,25 @@ final class GradualDeletion {
         }
     }
 
+    /// Closes a deleted file on the background thread, which frees its space in one step.
+    void close(DiskFile file) throws IOException {
+        if (!places.tryAcquire()) {
+            file.close();
+            return;
+        }
+        thread.execute(() -> {
+            long startNs = System.nanoTime();
+            try {
+                file.close();
+            } catch (IOException e) {
+                LOG.warn("a deleted file cannot be closed", e);
+            } finally {
+                places.release();
+            }
+            pauseAfterStep(startNs);
+        });
+    }
+
     private void free(UnlinkedFile file) {
         try (file) {
             boolean canTruncate = true;
@@ -95,7 +118,6 @@ final class GradualDeletion {
         }
     }
 
-    /// The pause is as long as the step, which leaves half of the disk's time to others.
     private boolean freeStep(UnlinkedFile file) {
         stepBytes = Math.max(stepBytes, backlogBytes.get() / MAX_BACKLOG_STEPS);
         long oldBytes = file.sizeBytes();
@@ -103,7 +125,12 @@ final class GradualDeletion {
         long startNs = System.nanoTime();
         if (!file.truncate(newBytes)) return false;
         backlogBytes.addAndGet(newBytes - oldBytes);
-        pause.accept(Math.clamp(System.nanoTime() - startNs, MIN_PAUSE_NS, MAX_PAUSE_NS));
+        pauseAfterStep(startNs);
         return true;
+    }
+
+    /// The pause is as long as the step, which leaves half of the disk's time to others.
+    private void pauseAfterStep(long startNs) {
+        pause.accept(Math.clamp(System.nanoTime() - startNs, MIN_PAUSE_NS, MAX_PAUSE_NS));
     }
 }

@@ -50,6 +50,8 @@ public final class LocalDisk implements Disk {
     /// One for each file system, so that one that does not respond delays no other.
     private final Map<Object, GradualDeletion> deletionsByDevice = new ConcurrentHashMap<>();
 
+    private final GradualDeletion unnamedFiles = new GradualDeletion();
+
     @Override
     public DiskFile openToRead(Path file) throws IOException {
         return new ChannelFile(file, open(file, StandardOpenOption.READ), nullDevice);
@@ -138,6 +140,11 @@ public final class LocalDisk implements Disk {
         } catch (IOException e) {
             throw asTransient(e);
         }
+    }
+
+    @Override
+    public void closeDeleted(DiskFile file) throws IOException {
+        unnamedFiles.close(file);
     }
 
     @Override

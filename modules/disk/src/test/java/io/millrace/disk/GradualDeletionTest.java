@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,6 +129,39 @@ class GradualDeletionTest {
         assertTrue(threads.stream().anyMatch(running -> running.getName().equals("log-delete")));
         long deadlineNs = System.nanoTime() + 20_000_000_000L;
         while (!heldFiles().isEmpty()) assertTrue(System.nanoTime() < deadlineNs, "the space is not freed");
+    }
+
+    @Test
+    void deletedFilesAreClosedInTheBackgroundUpToTheLimit() throws IOException {
+        var disk = new LocalDisk();
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i <= MAX_FILES; i++) deletion.close(disk.openToRead(file("chunk", 1)));
+            assertEquals(MAX_FILES, heldFiles().size());
+            runThread();
+            assertEquals(List.of(), heldFiles());
+        }
+    }
+
+    @Test
+    void theUserOfAnUnnamedFileDoesNotFreeItsSpace() throws Exception {
+        var closingThread = new CompletableFuture<String>();
+        var disk = new ForwardingDisk(new LocalDisk()) {
+            @Override
+            public DiskFile openToAppend(Path path) throws IOException {
+                return new ForwardingFile(super.openToAppend(path)) {
+                    @Override
+                    public void close() throws IOException {
+                        super.close();
+                        closingThread.complete(Thread.currentThread().getName());
+                    }
+                };
+            }
+        };
+
+        disk.openUnnamed(dir.resolve("chunk")).close();
+
+        assertEquals("log-delete", closingThread.get(1, TimeUnit.MINUTES));
+        assertEquals(List.of(), heldFiles());
     }
 
     /// A sparse file.
