@@ -157,10 +157,19 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
         // a replica on a failed disk is removed from the ISR as if it were lost, if others have its records
         if (nodes.stream().anyMatch(ClusterNode::hasFailedSecondDisk)) return false;
         if (latestImage.topic(LossyTopicWorkload.TOPIC).isPresent()) return false;
-        if (hasLostPageCache && partitions.values().stream().anyMatch(ReplicaSetChecker::isInPageCache)) return false;
+        if (hasLostPageCache && !hasRecoveredPageCache()) return false;
         var replacedDisks = replacedDisks();
         return partitions.values().stream()
                 .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks));
+    }
+
+    private boolean hasRecoveredPageCache() {
+        boolean areReady = nodes.stream()
+                .map(ClusterNode::runningProcess)
+                .allMatch(process -> process != null && process.isReady());
+        return partitions.values().stream()
+                .filter(ReplicaSetChecker::isInPageCache)
+                .allMatch(replicas -> areReady && replicas.areInSync(latestImage));
     }
 
     /// Whether every partition would keep a replica that can be elected if a disk of `node` failed.

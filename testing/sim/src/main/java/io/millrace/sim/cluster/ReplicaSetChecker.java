@@ -271,6 +271,11 @@ final class ReplicaSetChecker {
                 || state.eligibleLeaders().contains(replica.node());
     }
 
+    boolean areInSync(ClusterImage image) {
+        var state = state(image);
+        return state == null || areInSync(state);
+    }
+
     private boolean areInSync(PartitionState state) {
         return state.inSync().size() == state.replicas().size() && hasNoLostDisk(state);
     }

@@ -12,6 +12,7 @@ import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.DormantReplica;
+import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Replica;
@@ -224,6 +225,18 @@ class DormancyTest {
 
         sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining)));
         assertSetAside(disk, records);
+    }
+
+    @Test
+    void theCheckAfterAMoveMakesTheLeaderMarkItsDamage() throws IOException {
+        createDormant();
+        int remaining = leader();
+        site.host(remaining).disk().flipBit(SEGMENT, 65, 1);
+
+        sites.ok(cluster.admin.move(TOPIC, 0, List.of(remaining)));
+
+        sites.until(
+                "the damage is known", () -> replica(remaining) instanceof Partition open && open.hasCorruptRecords());
     }
 
     @ParameterizedTest
