@@ -190,6 +190,11 @@ public final class DiskSpace {
         requestCheck();
     }
 
+    /// What logs have written since the start.
+    public long writtenBytes() {
+        return writtenBytes.get();
+    }
+
     /// Whether produce requests must be rejected.
     public boolean isFull() {
         return isFull;

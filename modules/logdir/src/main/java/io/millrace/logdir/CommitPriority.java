@@ -28,6 +28,7 @@ public final class CommitPriority {
     private static final Logger LOG = LoggerFactory.getLogger(CommitPriority.class);
 
     private final Phaser commits = new Phaser(1);
+    private final SlowCommits slowCommits = new SlowCommits();
     private final long maxWaitMs;
     private volatile boolean isCommitting;
 
@@ -53,6 +54,11 @@ public final class CommitPriority {
     void onCommitEnd() {
         isCommitting = false;
         commits.arrive();
+    }
+
+    /// For transfers that disturb commits in other ways than by reading this disk.
+    public SlowCommits slowCommits() {
+        return slowCommits;
     }
 
     /// Whether there are no commits to give way to: none is in progress, and none has started in the last second.

@@ -236,7 +236,9 @@ final class CommitWriter implements CommitScheduler.Committer {
         if (logDir.health().failure() != null) return List.of();
         for (var batch : batches) batch.log().setCommittedEnd(batch.end());
         isRetrying = false;
-        logDir.metrics().commitDuration().observeNs(logDir.clock().monotonicNs() - startNs);
+        long durationNs = logDir.clock().monotonicNs() - startNs;
+        logDir.metrics().commitDuration().observeNs(durationNs);
+        logDir.commitPriority().slowCommits().onCommit(durationNs);
         reclaimer.scheduleIfUseful();
         return batches;
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /// Reads an [ObjectBody] once, and verifies its checksum before it returns the last bytes. So a store never
@@ -65,7 +66,10 @@ public final class BodyStream extends InputStream {
         if (buffer.hasRemaining()) return true;
         progress.advance();
         int count = (int) Math.min(buffer.capacity(), body.sizeBytes() - positionBytes);
-        if (count > 0) body.read(ByteBuffer.wrap(buffer.array(), 0, count), positionBytes);
+        if (count > 0) {
+            LockSupport.parkNanos(body.delayNs(count));
+            body.read(ByteBuffer.wrap(buffer.array(), 0, count), positionBytes);
+        }
         crc.update(buffer.array(), 0, count);
         positionBytes += count;
         if (positionBytes == body.sizeBytes() && (int) crc.getValue() != body.crc32c()) throw new ChecksumException();

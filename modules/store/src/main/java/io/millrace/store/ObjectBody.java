@@ -15,6 +15,11 @@ public interface ObjectBody {
     /// Fills `target` with the bytes from `positionBytes` on, which must exist. May block.
     void read(ByteBuffer target, long positionBytes) throws IOException;
 
+    /// How long the store has to wait before it reads the next `bytes`. Called once for each read.
+    default long delayNs(int bytes) {
+        return 0;
+    }
+
     /// Keeps the bytes readable until [#release], even if their file is deleted.
     default void retain() {}
 

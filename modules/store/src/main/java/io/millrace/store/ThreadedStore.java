@@ -61,7 +61,7 @@ final class ThreadedStore implements ObjectStore {
     private volatile @Nullable BlockingStore opened;
 
     /// @param opener     runs on the thread of a request, until it has succeeded
-    /// @param stallLimit a request fails if it waits this long for a thread, or transfers nothing for this long
+    /// @param stallLimit a request fails if it transfers nothing for this long, also while it waits for a thread
     ThreadedStore(Supplier<StoreResult<BlockingStore>> opener, String location, Duration stallLimit) {
         this.opener = opener;
         this.location = location;
@@ -202,10 +202,20 @@ final class ThreadedStore implements ObjectStore {
         private void check() {
             if (!unfinished.contains(this)) return;
             long nowNs = System.nanoTime();
-            long leftNs = progress.advancedNs() + stallLimit.toNanos() - nowNs;
+            long leftNs = stallLimit.toNanos() - stalledNs(nowNs);
             if (leftNs <= 0) abandon("it has not responded for " + stallLimit.toSeconds() + " s");
             else if (nowNs - startedNs > MAX_STALL_LIMITS * stallLimit.toNanos()) abandon("it is too slow");
             else nextCheck = timer.schedule(this::check, leftNs, TimeUnit.NANOSECONDS);
+        }
+
+        /// Uploads can take minutes, so an upload waits for a thread as long as the uploads before it advance.
+        private long stalledNs(long nowNs) {
+            long stalledNs = nowNs - progress.advancedNs();
+            if (isTaken.get() || !threads.equals(uploads)) return stalledNs;
+            return unfinished.stream()
+                    .filter(other -> other.threads.equals(uploads) && other.isTaken.get())
+                    .mapToLong(other -> nowNs - other.progress.advancedNs())
+                    .reduce(stalledNs, Math::min);
         }
 
         void abandon(String reason) {

@@ -29,7 +29,7 @@ class ThreadedStoreTest {
     private final Semaphore released = new Semaphore(0);
 
     /// A large body on a disk that does not respond until `mayRead`.
-    private final class StalledBody implements ObjectBody {
+    private class StalledBody implements ObjectBody {
         private final ObjectBody bytes = ObjectBody.of(new byte[ThreadedStore.MAX_SMALL_BYTES + 1]);
 
         @Override
@@ -84,6 +84,24 @@ class ThreadedStoreTest {
             mayRead.countDown();
             assertTrue(released.tryAcquire(ThreadedStore.UPLOAD_THREADS, 1, TimeUnit.MINUTES));
             assertEquals(List.of(), store.listAll(""));
+        }
+    }
+
+    @Test
+    void anUploadWaitsBehindSlowUploadsThatAdvance() {
+        mayRead.countDown();
+        var slow = new StalledBody() {
+            @Override
+            public long delayNs(int bytes) {
+                return TimeUnit.MILLISECONDS.toNanos(800);
+            }
+        };
+        try (var store = StoreCalls.open("file://" + directory, Map.of(), Duration.ofSeconds(3))) {
+            var uploads = IntStream.rangeClosed(0, ThreadedStore.UPLOAD_THREADS)
+                    .mapToObj(i ->
+                            store.startPut("large" + i, i < ThreadedStore.UPLOAD_THREADS ? slow : new StalledBody()))
+                    .toList();
+            store.await(Promise.allOf(uploads)).forEach(StoreCalls::value);
         }
     }
 

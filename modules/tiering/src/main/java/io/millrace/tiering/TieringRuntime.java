@@ -14,6 +14,7 @@ import io.millrace.tiering.access.MeteredStore;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.StoreCheck;
 import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.lead.DeletedTopics;
 import io.millrace.tiering.lead.ShardTiering;
@@ -58,7 +59,12 @@ public final class TieringRuntime {
                 shard -> new StoreAccess(shard, context, store, check, holds, setup.config(), seed(idGenerator.get())));
         this.first = access.all().getFirst();
         this.backups = new Backups(first, shards, topics);
-        var shared = new ShardTiering.Shared(shards.all().size());
+        Supplier<TransferPace.Writes> writes = () -> TransferPace.Writes.of(context.logDirectories());
+        var limits = setup.config().limits();
+        var shared = new ShardTiering.Shared(
+                shards.all().size(),
+                new TransferPace(context.clock(), writes, limits.uploadBytesPerSecond()),
+                new TransferPace(context.clock(), writes, limits.downloadBytesPerSecond()));
         this.partitions = new PerShard<>(shards, shard -> new ShardTiering(access.of(shard), shared));
         shards.all().forEach(shard -> shard.setDuty(partitions.of(shard)));
         this.deletedTopics = new DeletedTopics(first);

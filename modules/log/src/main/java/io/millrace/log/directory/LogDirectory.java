@@ -76,7 +76,6 @@ public final class LogDirectory implements AutoCloseable {
     /// See [#setDeletionListener].
     private volatile Consumer<PartitionId> deletionListener = _ -> {};
 
-    /// Called by [#open] once the directory is locked.
     private LogDirectory(Path dir, LogDirDependencies dependencies, LockedLogDir lockedDir) throws IOException {
         this.dir = dir;
         var health = new LogDirHealth(dir);
@@ -148,7 +147,8 @@ public final class LogDirectory implements AutoCloseable {
                 logDir.uptimeClock.startPeriodicWrites();
                 logDir.space.start(dependencies.metrics());
                 LogDirCondition.registerMetrics(logDir.context, dependencies.metrics());
-                LOG.info("log directory {} of node {} opened{}", dir, expected.nodeId(), logDir.shutdownNote());
+                var note = logDir.hadCleanShutdown ? " after a clean shutdown" : "";
+                LOG.info("log directory {} of node {} opened{}", dir, expected.nodeId(), note);
                 return logDir;
             } catch (IOException e) {
                 lockedDir.lock().close();
@@ -170,10 +170,6 @@ public final class LogDirectory implements AutoCloseable {
     /// Whether `dir` has a partition directory. It need not be open, or exist.
     public static boolean hasPartitions(Path dir, Disk disk) throws IOException {
         return LockedLogDir.hasPartitions(dir, disk);
-    }
-
-    private String shutdownNote() {
-        return hadCleanShutdown ? " after a clean shutdown" : "";
     }
 
     public Path dir() {
@@ -248,6 +244,10 @@ public final class LogDirectory implements AutoCloseable {
     /// Whether the disk has space, and responds.
     public boolean takesRecords() {
         return hasSpace() && !hasFailed() && !context.stallDetector().isStalled();
+    }
+
+    public CommitPriority commitPriority() {
+        return context.commitPriority();
     }
 
     public LogCleaner cleaner() {

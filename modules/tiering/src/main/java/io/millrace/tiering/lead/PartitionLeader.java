@@ -127,6 +127,16 @@ final class PartitionLeader {
                         || StoreCompaction.awaitsBackup(partition));
     }
 
+    /// Whether the change that is running, or waits for its turn, must not give way to producers.
+    boolean isUrgent() {
+        return changeFirstId != NO_ID
+                && leadership
+                        .partition()
+                        .filter(partition ->
+                                DiskRelief.needsSpace(partition) || uploads.isUrgent(partition, access.nowNs()))
+                        .isPresent();
+    }
+
     /// The time until a dormant partition has work in the store.
     long dueInMs(DormantReplica replica) {
         var tiers = replica.tiers();

@@ -10,6 +10,7 @@ import io.millrace.replica.Partition;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.format.ObjectBuilder;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.write.ManifestChange;
@@ -59,9 +60,8 @@ final class SegmentUpload {
     }
 
     /// @param firstOffset the first offset that the object is to cover
-    Promise<StoreResult<RemoteObject>> run(ManifestChange change, long firstOffset) {
-        var verified = Steps.whileTrue(
-                        () -> !export.isDone() && !builder.isFull(), () -> access.onFileThread(this::readChunk))
+    Promise<StoreResult<RemoteObject>> run(ManifestChange change, TransferPace pace, long firstOffset) {
+        var verified = Steps.whileTrue(() -> !export.isDone() && !builder.isFull(), () -> readNextChunk(pace))
                 .map(this::checkLog);
         var written = StoreResult.then(
                 verified,
@@ -72,6 +72,14 @@ final class SegmentUpload {
                         () -> builder.body(export.file(), export.firstPositionBytes())));
         written.thenAccept(_ -> export.close());
         return written;
+    }
+
+    /// The first chunk does not wait: it is all that the upload of a quiet partition has, and mostly small.
+    private Promise<StoreResult<Boolean>> readNextChunk(TransferPace pace) {
+        long delayNs = builder.chunks().isEmpty()
+                ? 0
+                : pace.delayNs(access.config().sizes().chunkBytes());
+        return access.after(delayNs).flatMap(_ -> access.onFileThread(this::readChunk));
     }
 
     private StoreResult<Boolean> readChunk() throws IOException {

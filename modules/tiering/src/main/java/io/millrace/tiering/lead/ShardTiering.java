@@ -16,6 +16,7 @@ import io.millrace.replica.WakeSchedule;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.read.Downloads;
 import io.millrace.tiering.read.Manifests;
 import io.millrace.tiering.read.StoreReader;
@@ -50,10 +51,21 @@ public final class ShardTiering implements WakeSchedule.Duty {
     ///
     /// @param isCompacting a compaction takes much memory, so the node runs one at a time
     public record Shared(
-            int loopCount, ByteRateLimiter uploadRate, ByteRateLimiter downloadRate, AtomicBoolean isCompacting) {
+            int loopCount,
+            ByteRateLimiter uploadRate,
+            ByteRateLimiter downloadRate,
+            TransferPace uploadPace,
+            TransferPace downloadPace,
+            AtomicBoolean isCompacting) {
 
-        public Shared(int loopCount) {
-            this(loopCount, new ByteRateLimiter(), new ByteRateLimiter(), new AtomicBoolean());
+        public Shared(int loopCount, TransferPace uploadPace, TransferPace downloadPace) {
+            this(
+                    loopCount,
+                    new ByteRateLimiter(),
+                    new ByteRateLimiter(),
+                    uploadPace,
+                    downloadPace,
+                    new AtomicBoolean());
         }
     }
 
@@ -76,10 +88,14 @@ public final class ShardTiering implements WakeSchedule.Duty {
 
     public ShardTiering(StoreAccess access, Shared shared) {
         var manifests = new Manifests(access, shared.loopCount());
-        var downloads = new Downloads(access, shared.downloadRate(), shared.loopCount());
+        var downloads = new Downloads(access, shared.downloadRate(), shared.downloadPace(), shared.loopCount());
         this.access = access;
         this.context = new WriteContext(
-                access, manifests, downloads, new ObjectWriter(access, shared.uploadRate()), new Garbage(access));
+                access,
+                manifests,
+                downloads,
+                new ObjectWriter(access, shared.uploadRate(), shared.uploadPace()),
+                new Garbage(access));
         this.reader = new StoreReader(access, manifests, downloads, shared.loopCount());
         this.turns = new PartitionLeader.Turns(
                 new Permits(MAX_CHANGES),
@@ -119,6 +135,8 @@ public final class ShardTiering implements WakeSchedule.Duty {
         diskRelief.run(tiered, access.nowNs());
         tiered.forEach(partition -> partition.tiers().deleteSegments());
         awake.forEach(PartitionLeader::poll);
+        if (awake.stream().anyMatch(PartitionLeader::isUrgent))
+            context.writer().pace().suspend();
         context.garbage().deleteDue();
         uploadLagMs =
                 awake.stream().mapToLong(PartitionLeader::uploadLagMs).max().orElse(0);

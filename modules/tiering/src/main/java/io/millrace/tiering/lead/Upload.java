@@ -165,7 +165,9 @@ final class Upload {
         do {
             var upload = new SegmentUpload(context.access(), partition, new OffsetRange(offset, targetOffset));
             long firstOffset = coveredEnd;
-            uploads.add(transfers.run(upload.sizeBytes(), () -> upload.run(change, firstOffset)));
+            uploads.add(transfers.run(
+                    upload.sizeBytes(),
+                    () -> upload.run(change, context.writer().pace(), firstOffset)));
             boolean fits = local.segmentAt(offset).sizeBytes()
                     <= context.access().config().sizes().objectBytes();
             offset = upload.plannedEnd();

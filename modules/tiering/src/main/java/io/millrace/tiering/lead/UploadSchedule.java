@@ -80,6 +80,15 @@ final class UploadSchedule {
         return Math.max(0, waitedMs - Math.max(0, partition.tiers().settings().copyLagMs()));
     }
 
+    /// Whether a flush waits for records, or a quarter of the time is gone that `object.store.max.loss.ms` leaves for
+    /// their upload. That limit is not at stake before the partition's history is in the store.
+    boolean isUrgent(Partition partition, long nowNs) {
+        long waitMs = config.uploadWait().toMillis();
+        return nextOffset(partition) < flushOffset
+                || (coveredNs != null
+                        && lagMs(partition, nowNs) > waitMs + (config.maxLoss().toMillis() - waitMs) / 4);
+    }
+
     void flush(long endOffset) {
         flushOffset = Math.max(flushOffset, endOffset);
     }

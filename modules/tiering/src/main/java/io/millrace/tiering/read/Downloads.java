@@ -9,6 +9,7 @@ import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import java.io.IOException;
@@ -32,14 +33,17 @@ public final class Downloads {
 
     private final StoreAccess access;
     private final ByteRateLimiter rate;
+    private final TransferPace pace;
     private final Permits memory;
     private final ChunkBuffers buffers;
 
     /// @param rate      shared by all loops
+    /// @param pace      the same
     /// @param loopCount the number of event loops
-    public Downloads(StoreAccess access, ByteRateLimiter rate, int loopCount) {
+    public Downloads(StoreAccess access, ByteRateLimiter rate, TransferPace pace, int loopCount) {
         this.access = access;
         this.rate = rate;
+        this.pace = pace;
         this.buffers = new ChunkBuffers(access.config().sizes().chunkBytes());
         this.memory =
                 new Permits((long) access.config().sizes().chunkBytes() * Math.max(MIN_CHUNKS, MAX_CHUNKS / loopCount));
@@ -52,6 +56,7 @@ public final class Downloads {
             var buffer = buffers.acquire(sizeBytes);
             var bytes = access.after(rate.delayNs(
                             access.nowNs(), sizeBytes, access.config().limits().downloadBytesPerSecond()))
+                    .flatMap(_ -> access.after(pace.delayNs(sizeBytes)))
                     .flatMap(_ -> access.store()
                             .get(key, location.positionBytes(), buffer.slice(0, sizeBytes), access.loop()));
             return StoreResult.then(bytes, downloaded -> {

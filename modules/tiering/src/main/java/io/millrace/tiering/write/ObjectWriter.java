@@ -6,6 +6,7 @@ import io.millrace.store.ObjectBody;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TransferPace;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 
@@ -21,11 +22,18 @@ public final class ObjectWriter {
 
     private final StoreAccess access;
     private final ByteRateLimiter rate;
+    private final TransferPace pace;
 
     /// @param rate shared by all loops
-    public ObjectWriter(StoreAccess access, ByteRateLimiter rate) {
+    /// @param pace the same
+    public ObjectWriter(StoreAccess access, ByteRateLimiter rate, TransferPace pace) {
         this.access = access;
         this.rate = rate;
+        this.pace = pace;
+    }
+
+    public TransferPace pace() {
+        return pace;
     }
 
     /// Repeats a request that has failed a few times, with the same key and bytes.
@@ -37,7 +45,7 @@ public final class ObjectWriter {
                         access.nowNs(),
                         body.sizeBytes(),
                         access.config().limits().uploadBytesPerSecond()))
-                .flatMap(_ -> attempt(key, body, isWorthWaiting, 1));
+                .flatMap(_ -> attempt(key, new PacedBody(body, pace), isWorthWaiting, 1));
     }
 
     private Promise<StoreResult<Boolean>> attempt(

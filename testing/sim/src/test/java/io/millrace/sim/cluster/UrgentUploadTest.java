@@ -1,0 +1,72 @@
+package io.millrace.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.sim.store.StoreFault;
+import io.millrace.sim.store.StoreRequest;
+import io.millrace.tiering.lead.ShardTiering;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/// When uploads stop giving way to producers.
+class UrgentUploadTest {
+
+    private static final String TOPIC = "orders";
+    private static final int LEADER = 2;
+    private static final int BACKLOG_RECORDS = 200;
+
+    private final TieredCluster cluster = new TieredCluster();
+
+    @Test
+    void whileTheLimitOnLossesIsAtStake() {
+        cluster.createColdTopic(TOPIC, 1);
+        assertFalse(isUrgent());
+
+        slowDownUploads();
+        cluster.write(TOPIC, BACKLOG_RECORDS);
+        cluster.await("uploads are urgent", this::isUrgent);
+
+        cluster.heal();
+        cluster.await("uploads give way again", () -> !isUrgent());
+    }
+
+    @Test
+    void duringAFlush() {
+        beginUploadOfHistory();
+        var target = new StorageQuery.Upload.Target(cluster.leader(TOPIC).id(), BACKLOG_RECORDS);
+        tiering().context().access().loop().execute(() -> tiering().flush(List.of(target)));
+        cluster.await("uploads are urgent", this::isUrgent);
+    }
+
+    @Test
+    void whenTheDiskFillsUp() {
+        beginUploadOfHistory();
+        var disk = cluster.nodes.node(LEADER).host().disk();
+        disk.setCapacity(disk.usedBytes() * 21 / 20);
+        cluster.await("uploads are urgent", this::isUrgent);
+    }
+
+    private void beginUploadOfHistory() {
+        cluster.createTopic(TOPIC, "remote.log.copy.disable=true", "local.retention.ms=-2");
+        cluster.write(TOPIC, BACKLOG_RECORDS);
+        slowDownUploads();
+        cluster.set(TOPIC, "remote.log.copy.disable", "false");
+        cluster.nodes.runFor("history is not urgent", 3_000, () -> !isUrgent());
+    }
+
+    private void slowDownUploads() {
+        cluster.fail(TieredCluster.requestsOf(StoreRequest.Method.PUT, ".log"), StoreFault.SLOW);
+    }
+
+    private boolean isUrgent() {
+        return tiering().context().writer().pace().isSuspended();
+    }
+
+    private ShardTiering tiering() {
+        var broker = Objects.requireNonNull(
+                TestCluster.process(cluster.nodes.node(LEADER)).brokerRuntime());
+        return Objects.requireNonNull(broker.tiering()).of(broker.shards().all().getFirst());
+    }
+}
