@@ -180,8 +180,10 @@ class Cluster:
     def topic(self, partitions, settings=None):
         """A new topic. Afterwards waits until its files are deleted, which would disturb the next load."""
         name = self.create_topic(partitions, settings)
-        yield name
-        self.delete_topic(name)
+        try:
+            yield name
+        finally:
+            self.delete_topic(name)
         until(lambda: not self.partition_directories(name), 180, "the deletion of a topic's files", every_s=0.2)
 
     def in_sync_replicas(self, topic):

@@ -78,6 +78,8 @@ def latencies(cluster, tiered):
     backlog = Backlog(cluster, BACKGROUND_GB)
     backlog.start_upload()
     figures = produce()
+    if backlog.uploaded_bytes() >= backlog.closed_bytes and not cluster.options.quick:
+        raise Failed("the upload has ended before the producer: raise BACKGROUND_GB")
     yield "uploading", figures | {"background_MB_per_s": backlog.uploaded_bytes() / 1e6 / figures["wall_s"]}
     backlog.await_upload()
 

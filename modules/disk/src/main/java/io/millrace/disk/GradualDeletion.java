@@ -34,6 +34,9 @@ final class GradualDeletion {
     /// Each file that waits needs a file descriptor. Further files are freed at once.
     static final int MAX_FILES = 64;
 
+    /// The same for files that were open anyway. The cache of downloads has at most so many by default.
+    static final int MAX_CLOSINGS = 512;
+
     private static final long MIN_PAUSE_NS = 1_000_000;
     private static final long MAX_PAUSE_NS = 100_000_000;
     private static final long THREAD_IDLE_TIMEOUT_SECONDS = 30;
@@ -43,6 +46,7 @@ final class GradualDeletion {
     private final Executor thread;
     private final LongConsumer pause;
     private final Semaphore places = new Semaphore(MAX_FILES);
+    private final Semaphore closings = new Semaphore(MAX_CLOSINGS);
     private final AtomicLong backlogBytes = new AtomicLong();
 
     /// Grows with the backlog, and stays until there is none. Only for the background thread.
@@ -91,7 +95,7 @@ final class GradualDeletion {
 
     /// Closes a deleted file on the background thread, which frees its space in one step.
     void close(DiskFile file) throws IOException {
-        if (!places.tryAcquire()) {
+        if (!closings.tryAcquire()) {
             file.close();
             return;
         }
@@ -102,7 +106,7 @@ final class GradualDeletion {
             } catch (IOException e) {
                 LOG.warn("a deleted file cannot be closed", e);
             } finally {
-                places.release();
+                closings.release();
             }
             pauseAfterStep(startNs);
         });

@@ -155,6 +155,7 @@ final class ThreadedStore implements ObjectStore {
         /// Whoever sets it runs `release`.
         private final AtomicBoolean isTaken = new AtomicBoolean();
 
+        private volatile boolean isRunning;
         private volatile @Nullable Future<?> nextCheck;
 
         Request(ThreadPoolExecutor threads, Call<T> call, Runnable release, Executor loop) {
@@ -182,6 +183,7 @@ final class ThreadedStore implements ObjectStore {
             try {
                 var store = open();
                 progress.advance();
+                isRunning = true;
                 result = switch (store) {
                     case StoreResult.Success<BlockingStore>(var value) -> call.run(value, progress);
                     case StoreResult.Failed<BlockingStore>(var failure) -> new StoreResult.Failed<>(failure);
@@ -211,9 +213,9 @@ final class ThreadedStore implements ObjectStore {
         /// Uploads can take minutes, so an upload waits for a thread as long as the uploads before it advance.
         private long stalledNs(long nowNs) {
             long stalledNs = nowNs - progress.advancedNs();
-            if (isTaken.get() || !threads.equals(uploads)) return stalledNs;
+            if (isRunning || !threads.equals(uploads)) return stalledNs;
             return unfinished.stream()
-                    .filter(other -> other.threads.equals(uploads) && other.isTaken.get())
+                    .filter(other -> other.threads.equals(uploads) && other.isRunning)
                     .mapToLong(other -> nowNs - other.progress.advancedNs())
                     .reduce(stalledNs, Math::min);
         }

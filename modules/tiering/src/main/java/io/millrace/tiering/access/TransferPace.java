@@ -28,6 +28,9 @@ public final class TransferPace {
     /// Shorter pauses are put off until they add up.
     private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /// However many transfers wait, pauses do not grow beyond this: neither a request nor a consumer may time out.
+    private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long MIN_BYTES_PER_SECOND = 32 << 20;
 
     /// An upload counts its bytes up to three times: to verify them, to hash them, and to send them.
@@ -91,7 +94,7 @@ public final class TransferPace {
         transferredBytes += bytes;
         if (nowNs - limitEndNs >= 0 || isSuspended()) return 0;
         long delayNs = limiter.delayNs(nowNs, 0, bytesPerSecond);
-        limiter.delayNs(nowNs, bytes, bytesPerSecond);
+        if (delayNs < MAX_PAUSE_NS) limiter.delayNs(nowNs, bytes, bytesPerSecond);
         return delayNs < MIN_PAUSE_NS ? 0 : delayNs;
     }
 

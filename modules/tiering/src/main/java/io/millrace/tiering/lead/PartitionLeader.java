@@ -82,7 +82,7 @@ final class PartitionLeader {
         this.access = context.access();
         this.leadership = leadership;
         this.turns = turns;
-        this.uploads = new UploadSchedule(access.config());
+        this.uploads = new UploadSchedule(access.config(), leadership.remote().objects() != null);
         this.nextChangeNs = access.nowNs();
         this.nextExpiryNs = nextChangeNs;
         this.nextCompactionNs = nextChangeNs;

@@ -19,8 +19,13 @@ final class UploadSchedule {
     /// Records before this offset do not wait.
     private long flushOffset;
 
-    UploadSchedule(TieringConfig config) {
+    /// Whether the segments from before tiering was switched on are still on their way to the store.
+    private boolean isInitialUpload;
+
+    /// @param hasObjects whether an earlier leader has uploaded records
+    UploadSchedule(TieringConfig config, boolean hasObjects) {
         this.config = config;
+        this.isInitialUpload = !hasObjects;
     }
 
     /// The first offset that is not in the store.
@@ -34,6 +39,8 @@ final class UploadSchedule {
         if (!partition.tiers().isCopying()) return false;
         long offset = nextOffset(partition);
         if (offset >= partition.logEndOffset()) coveredNs = nowNs;
+        isInitialUpload = isInitialUpload && offset < partition.lastStableOffset()
+                && partition.tiers().local().segmentAt(offset).isClosed();
         if (offset >= partition.lastStableOffset()) return false;
         if (offset < Math.max(flushOffset, partition.deletions().input().awaitedEnd())) return true;
         var segment = partition.tiers().local().segmentAt(offset);
@@ -81,11 +88,11 @@ final class UploadSchedule {
     }
 
     /// Whether a flush waits for records, or a quarter of the time is gone that `object.store.max.loss.ms` leaves for
-    /// their upload. That limit is not at stake before the partition's history is in the store.
+    /// their upload. That limit is not at stake during the initial upload.
     boolean isUrgent(Partition partition, long nowNs) {
         long waitMs = config.uploadWait().toMillis();
         return nextOffset(partition) < flushOffset
-                || (coveredNs != null
+                || (!isInitialUpload
                         && lagMs(partition, nowNs) > waitMs + (config.maxLoss().toMillis() - waitMs) / 4);
     }
 

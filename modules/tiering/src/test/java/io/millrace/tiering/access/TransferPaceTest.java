@@ -69,6 +69,13 @@ class TransferPaceTest {
     }
 
     @Test
+    void manyTransfersWaitForAboutASecondAtMost() {
+        rateAfter(1, 1, true);
+        for (int i = 0; i < 1_000; i++) pace.delayNs(MB);
+        assertEquals(1e9, (double) pace.delayNs(MB), 1e8);
+    }
+
+    @Test
     void aConfiguredLimitReplacesThePace() {
         pace = new TransferPace(clock, () -> writes, 2_000L * MB);
         assertEquals(1_000, rateAfter(1, 1, true));

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 class UrgentUploadTest {
 
     private static final String TOPIC = "orders";
-    private static final int LEADER = 2;
     private static final int BACKLOG_RECORDS = 200;
 
     private final TieredCluster cluster = new TieredCluster();
@@ -33,6 +32,18 @@ class UrgentUploadTest {
     }
 
     @Test
+    void alsoUnderANewLeader() {
+        cluster.createColdTopic(TOPIC, 1);
+        slowDownUploads();
+        cluster.write(TOPIC, BACKLOG_RECORDS);
+
+        leader().host().kill();
+        cluster.awaitLeader(TOPIC, 3);
+
+        cluster.await("uploads are urgent", this::isUrgent);
+    }
+
+    @Test
     void duringAFlush() {
         beginUploadOfHistory();
         var target = new StorageQuery.Upload.Target(cluster.leader(TOPIC).id(), BACKLOG_RECORDS);
@@ -43,8 +54,8 @@ class UrgentUploadTest {
     @Test
     void whenTheDiskFillsUp() {
         beginUploadOfHistory();
-        var disk = cluster.nodes.node(LEADER).host().disk();
-        disk.setCapacity(disk.usedBytes() * 21 / 20);
+        var disk = leader().host().disk();
+        disk.setCapacity(disk.usedBytes() + (1L << 30));
         cluster.await("uploads are urgent", this::isUrgent);
     }
 
@@ -66,7 +77,11 @@ class UrgentUploadTest {
 
     private ShardTiering tiering() {
         var broker = Objects.requireNonNull(
-                TestCluster.process(cluster.nodes.node(LEADER)).brokerRuntime());
+                TestCluster.process(leader()).brokerRuntime());
         return Objects.requireNonNull(broker.tiering()).of(broker.shards().all().getFirst());
+    }
+
+    private ClusterNode leader() {
+        return cluster.nodes.node(cluster.nodes.partition(TOPIC).leader());
     }
 }
