@@ -1,7 +1,7 @@
 package io.millrace.disk;
 
-import static io.millrace.disk.GradualDeletion.MAX_CLOSINGS;
 import static io.millrace.disk.GradualDeletion.MAX_BACKLOG_STEPS;
+import static io.millrace.disk.GradualDeletion.MAX_CLOSINGS;
 import static io.millrace.disk.GradualDeletion.MAX_FILES;
 import static io.millrace.disk.GradualDeletion.MIN_STEP_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -134,11 +134,11 @@ class GradualDeletionTest {
 
     @Test
     void deletedFilesAreClosedInTheBackgroundUpToTheLimit() throws IOException {
-var unpaused = new GradualDeletion(thread::add, _ -> {});
+        var unpaused = new GradualDeletion(thread::add, _ -> {});
         var disk = new LocalDisk();
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i <= MAX_CLOSINGS; i++) unpaused.close(disk.openToRead(file("chunk", 1)));
- assertEquals(MAX_CLOSINGS, heldFiles().size());
+            assertEquals(MAX_CLOSINGS, heldFiles().size());
             runThread();
             assertEquals(List.of(), heldFiles());
         }

@@ -39,7 +39,8 @@ final class UploadSchedule {
         if (!partition.tiers().isCopying()) return false;
         long offset = nextOffset(partition);
         if (offset >= partition.logEndOffset()) coveredNs = nowNs;
-        isInitialUpload = isInitialUpload && offset < partition.lastStableOffset()
+        isInitialUpload = isInitialUpload
+                && offset < partition.lastStableOffset()
                 && partition.tiers().local().segmentAt(offset).isClosed();
         if (offset >= partition.lastStableOffset()) return false;
         if (offset < Math.max(flushOffset, partition.deletions().input().awaitedEnd())) return true;

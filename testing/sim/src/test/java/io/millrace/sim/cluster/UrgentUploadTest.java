@@ -76,8 +76,7 @@ class UrgentUploadTest {
     }
 
     private ShardTiering tiering() {
-        var broker = Objects.requireNonNull(
-                TestCluster.process(leader()).brokerRuntime());
+        var broker = Objects.requireNonNull(TestCluster.process(leader()).brokerRuntime());
         return Objects.requireNonNull(broker.tiering()).of(broker.shards().all().getFirst());
     }
 
