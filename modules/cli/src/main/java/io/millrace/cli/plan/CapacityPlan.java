@@ -24,7 +24,7 @@ final class CapacityPlan {
     private static final int WRITES_PER_RECORD = 2;
 
     /// Seconds of processor time per GB with batches of 16 KiB, each synced, as measured with one node
-    /// (docs/benchmarks.md).
+    /// (`bench/compare produce`).
     private static final double CPU_PER_GB_PRODUCED = 7.2;
 
     /// Three nodes together took 40 s, so each of the two copies took about this.
