@@ -24,8 +24,8 @@ class UrgentUploadTest {
         assertFalse(isUrgent());
 
         slowDownUploads();
-        cluster.write(TOPIC, BACKLOG_RECORDS);
-        cluster.await("uploads are urgent", this::isUrgent);
+        writeBacklog();
+        awaitUrgency();
 
         cluster.heal();
         cluster.await("uploads give way again", () -> !isUrgent());
@@ -35,12 +35,12 @@ class UrgentUploadTest {
     void alsoUnderANewLeader() {
         cluster.createColdTopic(TOPIC, 1);
         slowDownUploads();
-        cluster.write(TOPIC, BACKLOG_RECORDS);
+        writeBacklog();
 
         leader().host().kill();
         cluster.awaitLeader(TOPIC, 3);
 
-        cluster.await("uploads are urgent", this::isUrgent);
+        awaitUrgency();
     }
 
     @Test
@@ -48,7 +48,7 @@ class UrgentUploadTest {
         beginUploadOfHistory();
         var target = new StorageQuery.Upload.Target(cluster.leader(TOPIC).id(), BACKLOG_RECORDS);
         tiering().context().access().loop().execute(() -> tiering().flush(List.of(target)));
-        cluster.await("uploads are urgent", this::isUrgent);
+        awaitUrgency();
     }
 
     @Test
@@ -56,15 +56,26 @@ class UrgentUploadTest {
         beginUploadOfHistory();
         var disk = leader().host().disk();
         disk.setCapacity(disk.usedBytes() + (1L << 30));
-        cluster.await("uploads are urgent", this::isUrgent);
+        awaitUrgency();
     }
 
     private void beginUploadOfHistory() {
         cluster.createTopic(TOPIC, "remote.log.copy.disable=true", "local.retention.ms=-2");
-        cluster.write(TOPIC, BACKLOG_RECORDS);
+        writeBacklog();
         slowDownUploads();
         cluster.set(TOPIC, "remote.log.copy.disable", "false");
         cluster.nodes.runFor("history is not urgent", 3_000, () -> !isUrgent());
+    }
+
+    /// Closed segments, whose slow upload takes much longer than [#awaitUrgency] waits.
+    private void writeBacklog() {
+        cluster.write(TOPIC, BACKLOG_RECORDS);
+        cluster.runFor(500);
+        cluster.write(TOPIC, 1);
+    }
+
+    private void awaitUrgency() {
+        cluster.nodes.await("uploads are urgent", 3_000, this::isUrgent);
     }
 
     private void slowDownUploads() {
