@@ -68,7 +68,8 @@
     <protobuf.version>4.33.2</protobuf.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <jackson.version>3.2.4</jackson.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11</nimbus.version>
+    <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <amqp-client.version>5.38.0</amqp-client.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -147,6 +148,7 @@
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${nimbus-oidc.version}</version></dependency>
       <dependency>
         <!-- Bridges use its blocking sockets, which need no Netty. -->
         <groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version>
