@@ -35,7 +35,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} nodes are down or disconnected"
-          action: "`millrace node list` names them. If one is lost for good: `millrace node remove`."
+          action: "`millrace node list` names them. If one is lost permanently: `millrace node remove`."
 
       - alert: MillraceUnderReplicated
         expr: sum(millrace_partitions_under_replicated{job="millrace"}) > 0
@@ -43,21 +43,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partitions have replicas that are not in sync"
-          action: "A node is down or too slow: check `millrace node list` and its disk. See docs/operating.md."
+          action: "A node is down or too slow: check `millrace node list` and its disk. See docs/failures.md."
 
       - alert: MillraceReplicaConflict
         expr: millrace_replica_conflict{job="millrace"} > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has committed records of {{ $labels.topic }} that their leader has lost"
-          action: "Its log says how to save them. See 'A disk is restored from a snapshot' in docs/operating.md."
+          action: "Its log says how to save them. See 'A disk is restored from a snapshot' in docs/failures.md."
 
       - alert: MillraceStrayDirectories
         expr: millrace_stray_directories{job="millrace"} > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has set records aside in {{ $labels.dir }}, where retention does not apply"
-          action: "Read and delete the directories that its log names. See 'A disk is restored from a snapshot' in docs/operating.md."
+          action: "Read and delete the directories that its log names. See 'A disk is restored from a snapshot' in docs/failures.md."
 
       - alert: MillraceMissingReplicas
         expr: max(millrace_partitions_missing_replicas{job="millrace"}) > 0
@@ -374,7 +374,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "link {{ $labels.link }} does not know its lag"
-          action: "`millrace link status` says why. If the source is lost for good: `millrace link failover`."
+          action: "`millrace link status` says why. If the source is lost permanently: `millrace link failover`."
 
       - alert: MillraceLinkStopped
         expr: millrace_link_stopped_partitions{job="millrace"} > 0

@@ -125,7 +125,7 @@ class ApiAccessTest {
     void verifyingTheObjectStoreNeedsTheRightToAlterTheCluster() {
         var verify = new StorageQuery.Verify("", false, "");
         replaceAcls(allow(List.of(ApiRights.right(Operation.DESCRIBE, ResourceType.CLUSTER))));
-        assertTrue(storageAnswer(verify).contains("needs the right to alter the cluster"));
+        assertTrue(storageAnswer(verify).contains("needs permission to alter the cluster"));
         replaceAcls(allow(List.of(ApiRights.right(Operation.ALTER, ResourceType.CLUSTER))));
         assertTrue(storageAnswer(verify).contains("has no object store"));
     }
@@ -136,10 +136,10 @@ class ApiAccessTest {
         replaceAcls(allow(List.of(ApiRights.right(Operation.DESCRIBE, ResourceType.CLUSTER))));
         assertTrue(storageAnswer(new StorageQuery.ListBackups()).contains("has no object store"));
         for (var query : List.of(restore, new StorageQuery.Flush(1), new StorageQuery.Upload(List.of())))
-            assertTrue(storageAnswer(query).contains("needs the right to alter the cluster"));
+            assertTrue(storageAnswer(query).contains("needs permission to alter the cluster"));
 
         replaceAcls(allow(List.of(ApiRights.right(Operation.ALL, ResourceType.CLUSTER))));
-        assertTrue(storageAnswer(restore).contains("needs the rights to read salaries"));
+        assertTrue(storageAnswer(restore).contains("needs the permissions to read salaries"));
     }
 
     private String storageAnswer(StorageQuery query) {
@@ -156,7 +156,7 @@ class ApiAccessTest {
     void everyApiIsInOneOfTheTables() {
         var missing = new TreeSet<ApiKeys>();
         for (var row : table.rows()) if (!ApiRights.isKnown(row.api())) missing.add(row.api());
-        assertEquals(Set.of(), missing, "add the rights that Kafka wants for them");
+        assertEquals(Set.of(), missing, "add the permissions that Kafka wants for them");
     }
 
     @Test

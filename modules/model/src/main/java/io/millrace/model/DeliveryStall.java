@@ -15,7 +15,7 @@ public enum DeliveryStall {
             "Look for a member that hangs, or raise share.partition.max.record.locks of the group."),
     TOO_MANY_RETRIES(
             "too many scattered records are unfinished",
-            "New records follow when retries succeed. Mend what makes them fail, or shorten share.retry.backoff.ms."),
+            "New records follow when retries succeed. Fix what makes them fail, or shorten share.retry.backoff.ms."),
     LOOKAHEAD(
             "the node has no memory to look further for other keys or priorities",
             "Finish the first records, or give the node a larger heap."),

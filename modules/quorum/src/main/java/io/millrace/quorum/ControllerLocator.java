@@ -75,9 +75,9 @@ final class ControllerLocator {
                 .count();
         if (voters.isEmpty() || running > voters.size() / 2) return NO_CONTROLLER;
         if (voters.size() == 1)
-            return "There is no controller until node %d runs: it is the only voter. Start it, or try again. If it is lost for good: millrace cluster recover --dry-run"
+            return "There is no controller until node %d runs: it is the only voter. Start it, or try again. If it is lost permanently: millrace cluster recover --dry-run"
                     .formatted(voters.getFirst());
-        return "There is no controller until more than half of the voters run: nodes %s. Start them, or try again. If most are lost for good: millrace cluster recover --dry-run"
+        return "There is no controller until more than half of the voters run: nodes %s. Start them, or try again. If most are lost permanently: millrace cluster recover --dry-run"
                 .formatted(voters.stream().map(String::valueOf).collect(Collectors.joining(", ")));
     }
 

@@ -25,14 +25,14 @@ class ControllerForwarderTest {
     @Test
     void theOnlyVoterIsNamedWhenItDoesNotRun() {
         assertEquals(
-                "There is no controller until node 1 runs: it is the only voter. Start it, or try again. If it is lost for good: millrace cluster recover --dry-run",
+                "There is no controller until node 1 runs: it is the only voter. Start it, or try again. If it is lost permanently: millrace cluster recover --dry-run",
                 refusal(List.of(1)));
     }
 
     @Test
     void severalVotersAreNamedWhenTooFewRun() {
         assertEquals(
-                "There is no controller until more than half of the voters run: nodes 1, 2, 3. Start them, or try again. If most are lost for good: millrace cluster recover --dry-run",
+                "There is no controller until more than half of the voters run: nodes 1, 2, 3. Start them, or try again. If most are lost permanently: millrace cluster recover --dry-run",
                 refusal(List.of(1, 2, 3)));
     }
 

@@ -71,7 +71,7 @@ class AccessScenario {
                 readView(open, address);
                 shareView(open, address);
                 kafkaAcls(open, "--remove --force --allow-principal User:billing --operation Write --topic orders");
-                Await.until("the right is revoked", REVOKED_WITHIN, () -> isRefused(producer));
+                Await.until("the permission is revoked", REVOKED_WITHIN, () -> isRefused(producer));
             }
             delayRecords(open, address);
             limitTenant(open, address);

@@ -366,7 +366,7 @@ class BackupCommandsScenario {
 
         for (var options : List.of(" --as mine", " --as mine --unadopted"))
             assertHas(
-                    "needs the right to read",
+                    "needs permission to read",
                     CliRun.at(node.bootstrap(), new byte[0], (restore + options).split(" ", -1))
                             .err());
     }

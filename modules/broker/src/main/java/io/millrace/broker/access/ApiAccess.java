@@ -128,7 +128,7 @@ public final class ApiAccess {
     @SuppressWarnings("unchecked")
     public static AccessCheck<ApiMessage, ApiMessage> of(ApiKeys api) {
         var check = CHECKS.get(api);
-        if (check == null) throw new IllegalArgumentException("add the rights that API " + api.name + " needs");
+        if (check == null) throw new IllegalArgumentException("add the permissions that API " + api.name + " needs");
         return (AccessCheck<ApiMessage, ApiMessage>) check;
     }
 

@@ -65,6 +65,6 @@ final class ProduceCheck implements AccessCheck<ProduceRequestData, ProduceRespo
     }
 
     private static void reportUnanswered(RequestContext context) {
-        context.connection().onUnansweredRefusal("a client without the right to write sent a batch with acks=0");
+        context.connection().onUnansweredRefusal("a client without permission to write sent a batch with acks=0");
     }
 }

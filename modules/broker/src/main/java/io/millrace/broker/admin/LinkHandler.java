@@ -59,7 +59,7 @@ public final class LinkHandler
             return links.answer(context.shard(), request);
         return Promise.completed(new LinkAnswer.Failed(
                 Errors.CLUSTER_AUTHORIZATION_FAILED,
-                "only administrators manage links: this needs the right to alter the cluster"));
+                "only administrators manage links: this needs permission to alter the cluster"));
     }
 
     private Promise<LinkReport> answer(RequestContext context, LinkQuery query) {
@@ -68,7 +68,7 @@ public final class LinkHandler
             case LinkQuery.SetExports _ ->
                 context.access().allowsInCluster(Operation.ALTER)
                         ? ""
-                        : "to fence topics and to keep consumed records, the link's user needs the right to alter the cluster at the source";
+                        : "to fence topics and to keep consumed records, the link's user needs permission to alter the cluster at the source";
             case LinkQuery.OfReplicas _, LinkQuery.OfFindings _ ->
                 ConnectionState.isNode(context.connection()) ? "" : "only nodes may ask that";
         };

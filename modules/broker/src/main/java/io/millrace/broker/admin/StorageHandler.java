@@ -74,7 +74,7 @@ public final class StorageHandler
         return access.allowsInCluster(Operation.ALTER)
                 ? Optional.empty()
                 : Optional.of(new StorageAnswer.Failed(
-                        Errors.CLUSTER_AUTHORIZATION_FAILED, action + " needs the right to alter the cluster"));
+                        Errors.CLUSTER_AUTHORIZATION_FAILED, action + " needs permission to alter the cluster"));
     }
 
     /// A restore reveals the old records of one topic in another topic.
@@ -85,7 +85,7 @@ public final class StorageHandler
                 ? Optional.empty()
                 : Optional.of(new StorageAnswer.Failed(
                         Errors.CLUSTER_AUTHORIZATION_FAILED,
-                        "this restore needs the rights to read %s and to create %s"
+                        "this restore needs the permissions to read %s and to create %s"
                                 .formatted(restore.topic(), restore.newName())));
     }
 }

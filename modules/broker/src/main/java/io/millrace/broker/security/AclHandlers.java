@@ -43,7 +43,7 @@ public final class AclHandlers {
     private static final String NO_AUTHORIZER = "No Authorizer is configured on the broker";
 
     private static final String LAST_ADMINISTRATOR =
-            "Nobody could change users and ACLs afterwards: give another user that right first, or confirm it with "
+            "Nobody could change users and ACLs afterwards: give another user that permission first, or confirm it with "
                     + "the option --last-administrator of 'millrace acl'";
 
     private final boolean isEnabled;

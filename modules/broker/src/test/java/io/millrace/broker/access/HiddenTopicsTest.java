@@ -322,7 +322,7 @@ class HiddenTopicsTest {
     }
 
     private static String missing(String topic) {
-        return "User:ANONYMOUS needs the right to delete topic %s; an administrator grants it with: ".formatted(topic)
+        return "User:ANONYMOUS needs permission to delete topic %s; an administrator grants it with: ".formatted(topic)
                 + "millrace acl allow ANONYMOUS delete topic " + topic;
     }
 }

@@ -71,7 +71,7 @@ class LastAdministratorCheckTest {
     void aSuperUserMayBeTheLastAdministrator() {
         var check = check("User:ada");
         assertTrue(check.isAmong(cluster("SASL_SSL"), Set.of(ADA)));
-        assertTrue(check.isAmong(cluster("PLAINTEXT"), Set.of(ADA)), "anonymous clients have no rights");
+        assertTrue(check.isAmong(cluster("PLAINTEXT"), Set.of(ADA)), "anonymous clients have no permissions");
         assertFalse(check.isAmong(cluster("SASL_SSL"), Set.of(BOB)));
         var bob = administrator("User:bob", Permission.ALLOW);
         assertFalse(check.isAmong(cluster("SASL_SSL", bob), Set.of(ADA)));

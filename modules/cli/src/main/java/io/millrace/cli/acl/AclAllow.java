@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `millrace acl allow USER RIGHT RESOURCE`: adds ACLs that allow something.
+/// `millrace acl allow USER PERMISSION RESOURCE`: adds ACLs that allow something.
 @Command(
         name = "allow",
         description = "Allow a user to do something.",

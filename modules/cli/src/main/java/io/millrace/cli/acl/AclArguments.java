@@ -35,7 +35,7 @@ public final class AclArguments {
 
     @Parameters(
             index = "1",
-            paramLabel = "RIGHT",
+            paramLabel = "PERMISSION",
             arity = "0..1",
             description =
                     "An operation such as read or write, or a role: producer, consumer, streams, tenant, administrator.")
@@ -178,7 +178,7 @@ public final class AclArguments {
 
     static Operation operation(String name) throws CommandException {
         for (var operation : Operation.values()) if (AclFormat.nameOf(operation).equals(name)) return operation;
-        throw CommandException.usage("there is no right %s; use a role (%s) or one of %s"
+        throw CommandException.usage("there is no permission %s; use a role (%s) or one of %s"
                 .formatted(
                         name,
                         String.join(", ", ROLES),

@@ -11,7 +11,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `millrace acl deny USER RIGHT RESOURCE`: adds ACLs that deny something.
+/// `millrace acl deny USER PERMISSION RESOURCE`: adds ACLs that deny something.
 @Command(
         name = "deny",
         description = "Deny a user something, whatever else allows it.",

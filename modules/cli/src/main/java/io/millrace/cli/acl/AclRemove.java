@@ -16,14 +16,14 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `millrace acl remove USER [RIGHT RESOURCE]`: removes what `acl allow` or `acl deny` with the same arguments has
+/// `millrace acl remove USER [PERMISSION RESOURCE]`: removes what `acl allow` or `acl deny` with the same arguments has
 /// added, or all ACLs of a user.
 @Command(
         name = "remove",
         description = "Remove what acl allow or acl deny has added with the same arguments.",
         footer = {
             "",
-            "Without RIGHT all ACLs of the user are removed; that asks for confirmation, and scripts use --yes.",
+            "Without PERMISSION all ACLs of the user are removed; that asks for confirmation, and scripts use --yes.",
             "Example: millrace acl remove billing read topic orders",
             "JSON: {\"removed\":[]}, with ACLs as in that of acl allow"
         })

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /// `millrace why`: says why a group is behind or a topic not writable, and what mends it.
 @Command(
         name = "why",
-        description = "Say why a group is behind, or a topic not writable, and what mends it.",
+        description = "Say why a group is behind, or a topic not writable, and what fixes it.",
         footer = {
             "",
             "Changes nothing. If a group and a topic have the name, as those of a queue do, both are examined.",

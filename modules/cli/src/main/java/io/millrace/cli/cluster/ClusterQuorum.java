@@ -33,7 +33,7 @@ final class ClusterQuorum extends AdminCommand {
     static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
     /// What to do about a quorum without a leader.
-    static final String HINT = "start the voters that are down; if most are lost for good, on the machine of a"
+    static final String HINT = "start the voters that are down; if most are lost permanently, on the machine of a"
             + " node that runs: millrace cluster recover --dry-run";
 
     /// @param index         the end of its log; null if unknown

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 /// `millrace cluster recover`: the launcher script runs it with the classes of a node. This class has its help.
 @Command(
         name = "recover",
-        description = "Make a new metadata quorum, after a majority of the voters was lost for good.",
+        description = "Make a new metadata quorum, after a majority of the voters was lost permanently.",
         footer = {
             "",
             "First start every node that has survived, then run this on the machine of one of them. It takes the newest",

@@ -42,7 +42,7 @@ final class ClusterUpgrade extends AdminCommand {
             "records can be delayed: consumers get them after a time, or at a time",
             "a new partition with one copy gets another node if its node fails before the first record",
             "share groups can consume views",
-            "every node can take part in the recovery of a lost quorum; rights for copies follow their sources",
+            "every node can take part in the recovery of a lost quorum; permissions for copies follow their sources",
             "queues work over HTTP, look at their whole backlog, and get their own dead letters back",
             "topics can keep their records in an object store",
             "links copy topics from other clusters and from RabbitMQ",

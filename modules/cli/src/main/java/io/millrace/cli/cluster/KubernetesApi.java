@@ -115,7 +115,7 @@ final class KubernetesApi implements AutoCloseable {
                                     tree.get("message") instanceof String message
                                             ? message
                                             : "status " + response.statusCode()),
-                    response.statusCode() == 403 ? "the service account needs the right to get statefulsets" : null);
+                    response.statusCode() == 403 ? "the service account needs permission to get statefulsets" : null);
         if (!(tree.get("spec") instanceof Map<?, ?> spec && spec.get("replicas") instanceof Long replicas))
             throw new CommandException(
                     ExitCode.FAILED, "the response of the Kubernetes API has no spec.replicas", null);

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Asks the Kubernetes API how many pods the StatefulSet has. If this one is left over, other nodes get its",
             "replicas first, as with node remove. Where all of them have a copy already, there is one copy less.",
             "Otherwise nothing is to be done: a node hands its partitions over when it stops.",
-            "The service account of the pod needs the right to get the StatefulSet.",
+            "The service account of the pod needs permission to get the StatefulSet.",
             "JSON: {\"pod\",\"removed\"}"
         })
 final class NodePreStop extends AdminCommand {

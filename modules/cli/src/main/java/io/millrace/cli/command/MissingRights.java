@@ -41,7 +41,7 @@ public record MissingRights(Operation operation, String topic) {
         };
         if (right == null || right.command().isEmpty()) return null;
         var sources = right.isForCopies() ? "the user must be allowed to read the sources of its records, too; " : "";
-        return sources + "an administrator grants the right with: " + right.command();
+        return sources + "an administrator grants the permission with: " + right.command();
     }
 
     private MissingRight right(String user, ResourceType type, String name) {

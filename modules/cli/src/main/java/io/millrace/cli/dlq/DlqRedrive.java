@@ -145,6 +145,6 @@ final class DlqRedrive extends DlqCommand {
             note("  %d:%d  %s"
                     .formatted(each.partition(), each.offset(), each.cause().detail()));
         if (result.failed() > shown.size()) note("  and %d more".formatted(result.failed() - shown.size()));
-        note("mend the cause and repeat the command: what was sent is not sent again");
+        note("fix the cause and repeat the command: what was sent is not sent again");
     }
 }

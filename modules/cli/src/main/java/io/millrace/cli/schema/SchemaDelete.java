@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete a subject, or one version. Records can still be read with it.",
         footer = {
             "",
-            "A second call with --permanent deletes it for good: then its records cannot be read any more.",
+            "A second call with --permanent deletes it permanently: then its records cannot be read any more.",
             "That asks for confirmation; scripts use --yes.",
             "JSON: {\"subject\",\"deleted\":[versions]}"
         })
@@ -30,7 +30,7 @@ final class SchemaDelete extends AdminCommand {
     @Option(names = "--version", paramLabel = "N", description = "Only this version.")
     private @Nullable Integer version;
 
-    @Option(names = "--permanent", description = "Delete what is deleted already for good.")
+    @Option(names = "--permanent", description = "Delete what is deleted already permanently.")
     private boolean permanent;
 
     @Mixin
@@ -43,7 +43,8 @@ final class SchemaDelete extends AdminCommand {
     public int execute() throws Exception {
         var what = version == null ? subject : "version %d of %s".formatted(version, subject);
         if (permanent)
-            confirmation.require(context(), "Delete %s for good? Its records cannot be read any more.".formatted(what));
+            confirmation.require(
+                    context(), "Delete %s permanently? Its records cannot be read any more.".formatted(what));
         var path = "/subjects/" + RegistryConnection.encode(subject) + (version == null ? "" : "/versions/" + version);
         try (var connection = registry.connect(context(), admin())) {
             var deleted = connection.send("DELETE", path + (permanent ? "?permanent=true" : ""), null);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete a user. Its connections are closed within 5 seconds.",
         footer = {
             "",
-            "Its right to a prefix ends, too; the topics and other ACLs stay.",
+            "Its permissions for a prefix end, too; the topics and other ACLs stay.",
             "Asks for confirmation; scripts use --yes.",
             "JSON: {\"deleted\"}"
         })

@@ -17,7 +17,7 @@ class MissingRightsTest {
     void aProducerWithoutAnIdNeedsTheRightToWrite() {
         var refusal = new ClusterAuthorizationException("Cluster authorization failed.");
         assertEquals(
-                "an administrator grants the right with: millrace acl allow billing write topic greetings",
+                "an administrator grants the permission with: millrace acl allow billing write topic greetings",
                 new MissingRights(Operation.WRITE, "greetings").hint(refusal, "billing"));
         assertNull(new MissingRights(Operation.READ, "greetings").hint(refusal, "billing"));
     }

@@ -22,7 +22,7 @@ class MinInSyncReplicasWarningTest {
     /// An admin client whose requests are all refused.
     private static final Admin REFUSES =
             (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, _, _) -> {
-                throw new TopicAuthorizationException("no right to ask");
+                throw new TopicAuthorizationException("no permission to ask");
             });
 
     @Test

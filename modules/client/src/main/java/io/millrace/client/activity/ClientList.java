@@ -26,7 +26,7 @@ public record ClientList(List<ClientReport> clients, List<String> gaps) {
         if (!answers.stream().allMatch(ClientQuery.Answer::isComplete))
             gaps.add("A node has more clients than it can record or report, so some are missing.");
         if (!answers.stream().allMatch(ClientQuery.Answer::hasAllUsers))
-            gaps.add("Clients of other users are left out: seeing them takes the right to describe the cluster.");
+            gaps.add("Clients of other users are left out: seeing them takes permission to describe the cluster.");
         var all = ClientReport.merge(
                 answers.stream().flatMap(answer -> answer.clients().stream()).toList());
         return new ClientList(all.stream().filter(query::matches).toList(), gaps);

@@ -60,7 +60,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                             "there is no controller",
                             "the cluster has no controller: topics and settings cannot be changed",
                             "a voter becomes the controller within seconds; if none does, start those that are down; if most are"
-                                    + " lost for good, on the machine of a node that runs: millrace cluster recover --dry-run"));
+                                    + " lost permanently, on the machine of a node that runs: millrace cluster recover --dry-run"));
         if (!cluster.nodes().isEmpty()
                 && cluster.nodes().stream().noneMatch(node -> node.roles().isBroker()))
             problems.add(new ClusterProblem(
@@ -105,7 +105,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                     Kind.NODE,
                     "node %d is down".formatted(node.id()),
                     "node %d has stopped, or the controller cannot reach it".formatted(node.id()),
-                    "start it again; if it is lost for good: millrace node remove " + node.id()));
+                    "start it again; if it is lost permanently: millrace node remove " + node.id()));
         else if (node.state() == NodeState.SILENT)
             problems.add(new ClusterProblem(
                     Kind.NODE,
@@ -209,7 +209,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
         if (!running.isEmpty())
             steps.add("mount or repair the disk with these partitions, then restart " + format(running));
         if (!stopped.isEmpty()) steps.add("start %s, where the messages are".formatted(format(stopped)));
-        steps.add("if the messages are lost for good: millrace topic recover-partition "
+        steps.add("if the messages are lost permanently: millrace topic recover-partition "
                 + (offline.count == 1 ? offline.example : "--all"));
         return String.join("; ", steps);
     }

@@ -116,7 +116,7 @@ final class Acknowledger {
         if (code == Errors.INVALID_RECORD_STATE) return new Failure.LockLost();
         var reason = switch (code) {
             case UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION -> "its topic does not exist any more";
-            case TOPIC_AUTHORIZATION_FAILED -> "the user needs the right to read its topic";
+            case TOPIC_AUTHORIZATION_FAILED -> "the user needs permission to read its topic";
             default -> code.message();
         };
         return new Failure.Refused(code, "the message of this receipt: " + reason);

@@ -130,7 +130,7 @@ final class ClientCauses {
                                             lower(right.type()),
                                             right.name(),
                                             Phrases.client(client)),
-                            "Any user can try that. Only if this one is meant to %s it, an administrator grants the right:"
+                            "Any user can try that. Only if this one is meant to %s it, an administrator grants the permission:"
                                     .formatted(lower(needed)),
                             new MissingRight(right.principal(), needed, right.type(), right.name()).command()));
         var code = error.kind().code();

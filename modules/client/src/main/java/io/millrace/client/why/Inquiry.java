@@ -302,8 +302,8 @@ public final class Inquiry {
         if (hot == null) return;
         var sample = probe.sample(hot.partition(), hot.position()).map(CommittedRecords::messages);
         if (sample.isEmpty())
-            gaps.add(
-                    "The keys in %s could not be read; that takes the right to read the topic.".formatted(hot.topic()));
+            gaps.add("The keys in %s could not be read; that takes permission to read the topic."
+                    .formatted(hot.topic()));
         causes.add(PartitionCauses.ofHotPartition(hot, backlogs, sample.orElse(List.of())));
     }
 

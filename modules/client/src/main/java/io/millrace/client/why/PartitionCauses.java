@@ -67,7 +67,7 @@ final class PartitionCauses {
                 new Cause(
                         Cause.Kind.READ_ONLY,
                         "The topic is a read-only mirror of a topic in another cluster.",
-                        "Write to the source, or move the topics of the link here for good:",
+                        "Write to the source, or move the topics of the link here permanently:",
                         "millrace link promote " + (first.name().isEmpty() ? "LINK" : argument(first.name())));
             case MOVED ->
                 new Cause(

@@ -61,7 +61,7 @@ class ClusterProblemTest {
         assertEquals(2, problems.size());
         assertEquals(Kind.OFFLINE_PARTITIONS, problems.getFirst().kind());
         assertEquals(
-                "start nodes 1, 2 and 3, where the messages are; if the messages are lost for good:"
+                "start nodes 1, 2 and 3, where the messages are; if the messages are lost permanently:"
                         + " millrace topic recover-partition --all",
                 problems.getFirst().next());
         assertTrue(find(List.of(), topic("1 1 1", "- 2 ")).getFirst().next().endsWith("recover-partition orders 1"));
@@ -104,8 +104,8 @@ class ClusterProblemTest {
             var problems = find(nodes, topic("- 1 ", "- 12 2"));
             assertEquals(
                     "mount or repair the disk with these partitions, then restart node 1;"
-                            + " start node 2, where the messages are; if the messages are lost for"
-                            + " good: millrace topic recover-partition --all",
+                            + " start node 2, where the messages are; if the messages are lost"
+                            + " permanently: millrace topic recover-partition --all",
                     problems.getFirst().next());
             assertEquals(
                     "mount or repair the disk, then restart the node",

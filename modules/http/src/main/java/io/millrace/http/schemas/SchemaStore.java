@@ -262,7 +262,7 @@ public final class SchemaStore {
     private RegistryReply full() {
         return RegistryReply.refusal(
                 RegistryError.STORE_FAILED,
-                "The schemas and settings take more than %d MB of memory. Delete some for good."
+                "The schemas and settings take more than %d MB of memory. Delete some permanently."
                         .formatted(maxBytes >> 20));
     }
 

@@ -90,7 +90,7 @@ export async function send(method, target, {query, body, signal, type} = {}) {
 
 export const get = (target, query, signal) => send('GET', target, {query, signal});
 
-/// For what a page can do without: null if the user lacks the right.
+/// For what a page can do without: null if the user lacks the permission.
 export async function getIfAllowed(target, query, signal) {
   try {
     return await get(target, query, signal);

@@ -164,7 +164,7 @@ function start() {
 
 whenLoginIsRequired(askForLogin);
 addEventListener('hashchange', show);
-addEventListener('mended', watchCluster);
+addEventListener('fixed', watchCluster);
 document.querySelector('.skip').addEventListener('click', event => {
   event.preventDefault(); // its address is no page
   main.focus();

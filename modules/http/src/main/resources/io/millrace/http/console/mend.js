@@ -1,4 +1,4 @@
-// Buttons for what one request can mend. For the rest, the page only shows the command.
+// Buttons for what one request can fix. For the rest, the page only shows the command.
 
 import {h} from './dom.js';
 import {get, path, send} from './api.js';
@@ -57,7 +57,7 @@ function ask(mend, subject) {
     submit: async () => {
       await mend.run(subject);
       note(mend.done(subject));
-      dispatchEvent(new Event('mended'));
+      dispatchEvent(new Event('fixed'));
     },
   });
 }

@@ -1,4 +1,4 @@
-// What is wrong with a request, and what to do. A missing right has a button that grants it, for users who may do that.
+// What is wrong with a request, and what to do. A missing permission has a button that grants it, for users who may do that.
 
 import {h} from './dom.js';
 import {get, send, userName} from './api.js';
@@ -32,13 +32,13 @@ function grantButton(text) {
 function grant(right) {
   const isWithinDialog = document.querySelector('dialog[open]') !== null;
   openModal({
-    title: 'Grant this right?',
+    title: 'Grant this permission?',
     action: 'Grant it',
     content: h('p', null, `${right.principal} may then ${right.operation.replaceAll('_', ' ')} `,
       right.resource_type === 'cluster' ? 'the cluster' : [right.resource_type.replaceAll('_', ' '), ' ', h('code', null, right.resource_name)], '.'),
     submit: async () => {
       await send('POST', 'acls', {body: right});
-      note('Added the right');
+      note('Added the permission');
       if (!isWithinDialog) dispatchEvent(new HashChangeEvent('hashchange')); // shows the page again
     },
   }, problemText);

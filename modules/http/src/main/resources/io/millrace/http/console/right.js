@@ -1,4 +1,4 @@
-// The right that a request lacks.
+// The permission that a request lacks.
 
 /// The ACL that a command such as `millrace acl allow billing read topic orders` adds; null for other texts.
 export function missingRight(text) {

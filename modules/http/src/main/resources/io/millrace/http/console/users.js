@@ -1,4 +1,4 @@
-// The users that log in with a password, and the rights of all clients.
+// The users that log in with a password, and the permissions of all clients.
 
 import {h, every, replace} from './dom.js';
 import {get, path, send} from './api.js';
@@ -29,9 +29,9 @@ export async function show(container, {signal, fail}) {
     ],
   });
   const rights = new Table({
-    label: 'Rights',
+    label: 'Permissions',
     key: acl => JSON.stringify(acl),
-    empty: 'No rights are set.',
+    empty: 'No permissions are set.',
     columns: [
       {name: 'Who', sort: acl => acl.principal, cell: acl => acl.principal},
       {name: '', cell: acl => h('span', {class: acl.permission === 'allow' ? 'badge good' : 'badge bad'}, acl.permission === 'allow' ? 'may' : 'may not')},
@@ -58,7 +58,7 @@ export async function show(container, {signal, fail}) {
   container.append(
     h('div', {class: 'title'}, h('h1', null, 'Users'), h('button', {type: 'button', class: 'primary', click: () => setPassword('', refresh)}, 'Create a user')),
     users.element,
-    h('div', {class: 'title'}, h('h2', null, 'Rights'), h('button', {type: 'button', click: () => addRight(refresh)}, 'Add a right')),
+    h('div', {class: 'title'}, h('h2', null, 'Permissions'), h('button', {type: 'button', click: () => addRight(refresh)}, 'Add a permission')),
     notice, rights.element);
   await every(15, signal, refresh, fail);
 }
@@ -70,7 +70,7 @@ function setPassword(name, onChanged) {
     content: [
       name ? null : field('Name', h('input', {name: 'name', required: true, autocomplete: 'off', autofocus: true})),
       field('Password', h('input', {name: 'password', type: 'password', minlength: 8, required: true, autocomplete: 'new-password'}), 'At least 8 characters'),
-      name ? null : h('p', null, 'A new user has no rights yet.'),
+      name ? null : h('p', null, 'A new user has no permissions yet.'),
     ],
     submit: async values => {
       const user = name || values.name;
@@ -86,7 +86,7 @@ function remove(name, onChanged) {
     title: `Delete ${name}?`,
     action: 'Delete',
     dangerous: true,
-    content: h('p', null, 'The user cannot log in any more. Its rights stay, for a new user with the same name.'),
+    content: h('p', null, 'The user cannot log in any more. Its permissions stay, for a new user with the same name.'),
     submit: async () => {
       await send('DELETE', path`users/${name}`);
       note(`Deleted ${name}`);
@@ -106,7 +106,7 @@ function addRight(onChanged) {
   type.addEventListener('change', update);
   update();
   openDialog({
-    title: 'Add a right',
+    title: 'Add a permission',
     action: 'Add',
     content: [
       field('Who', h('input', {name: 'principal', required: true, autofocus: true, autocomplete: 'off', placeholder: 'billing'}), 'The name of a user; * for everybody'),
@@ -125,7 +125,7 @@ function addRight(onChanged) {
         pattern_type: isPrefix ? 'prefixed' : 'literal',
         host: '*',
       }});
-      note('Added the right');
+      note('Added the permission');
       await onChanged();
     },
   });
@@ -133,7 +133,7 @@ function addRight(onChanged) {
 
 function removeRight(acl, onChanged) {
   openDialog({
-    title: 'Remove this right?',
+    title: 'Remove this permission?',
     action: 'Remove',
     dangerous: true,
     content: h('p', null, `${acl.principal} ${acl.permission === 'allow' ? 'may' : 'may not'} ${acl.operation} ${acl.resource_type} ${acl.resource_name}${acl.pattern_type === 'prefixed' ? '*' : ''}`),

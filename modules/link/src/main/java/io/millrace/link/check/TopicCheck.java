@@ -161,7 +161,7 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
                 Difference.Kind.TOPIC,
                 topic,
                 "%s lacks the first %d offsets of its source".formatted(topic, offsets),
-                "only before the cutover: `millrace link alter %s --start earliest` and then `millrace topic delete %s` copy it anew. Afterwards that would delete it for good"
+                "only before the cutover: `millrace link alter %s --start earliest` and then `millrace topic delete %s` copy it anew. Afterwards that would delete it permanently"
                         .formatted(link.name(), topic));
     }
 }

@@ -226,7 +226,7 @@ public final class GroupRequests {
                 switch (Errors.forCode(code)) {
                     case UNSTABLE_OFFSET_COMMIT -> "an open transaction has offsets of group " + group.name();
                     case GROUP_AUTHORIZATION_FAILED ->
-                        "the link's user needs the right to describe group %s at the source, unless the link excludes it"
+                        "the link's user needs permission to describe group %s at the source, unless the link excludes it"
                                 .formatted(group.name());
                     default -> "the coordinator of group %s answers %s".formatted(group.name(), Errors.forCode(code));
                 });

@@ -36,7 +36,7 @@ public final class LinkQueries {
                 ListPartitionReassignmentsResponseData.class);
         return Replies.then(sender.send(call), response -> {
             if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code())
-                return Replies.failed("the link's user needs the right to describe the cluster at the source");
+                return Replies.failed("the link's user needs permission to describe the cluster at the source");
             var report = LinkQueryField.report(response).orElse(null);
             if (type.isInstance(report)) return Replies.answered(type.cast(report));
             return Replies.failed(

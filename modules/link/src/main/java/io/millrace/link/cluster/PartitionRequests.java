@@ -246,7 +246,7 @@ public final class PartitionRequests {
         return switch (code) {
             case NONE -> "the leader of " + address + " leaves it out of its answer";
             case TOPIC_AUTHORIZATION_FAILED ->
-                "the link's user needs the right to read " + address.topic() + " at the source";
+                "the link's user needs permission to read " + address.topic() + " at the source";
             default -> "the leader of %s answers %s".formatted(address, code);
         };
     }

@@ -93,7 +93,7 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
 
     private static String problem(Errors code, Map<String, String> dropped) {
         if (code == Errors.TOPIC_AUTHORIZATION_FAILED)
-            return "the link's user needs the right to describe its settings at the source";
+            return "the link's user needs permission to describe its settings at the source";
         if (code != Errors.NONE) return "the source answers " + code + " for its settings";
         return ESSENTIAL.stream()
                 .map(ConfigKey::name)

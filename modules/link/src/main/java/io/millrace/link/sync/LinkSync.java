@@ -78,7 +78,7 @@ public final class LinkSync {
         if (failure.isEmpty()) return;
         troubles.clear();
         var remedy = link.mode() == Link.Mode.ENDED
-                ? "if the source is switched off for good, type `millrace link delete " + link.name() + "`"
+                ? "if the source is switched off permanently, type `millrace link delete " + link.name() + "`"
                 : "";
         troubles.put(Part.SOURCE, List.of(new Trouble(failure, remedy)));
     }

@@ -88,7 +88,7 @@ final class LogDirectoriesStart {
             if (mountDepth(dir, disk) < expectedDepth
                     && LogDirectory.identity(dir, disk).isEmpty())
                 throw new IOException(
-                        "its disk is not mounted; if the disk is gone for good, start the node once without this"
+                        "its disk is not mounted; if the disk is gone permanently, start the node once without this"
                                 + " directory in log.dirs");
         } catch (IOException e) {
             dependencies.fileIoExecutor().close();

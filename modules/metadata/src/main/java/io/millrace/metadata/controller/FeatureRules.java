@@ -84,7 +84,7 @@ final class FeatureRules {
                         "The controller has not heard from node " + node.id() + " yet; try again.");
             if (maxLevel == null)
                 obstacles.add(
-                        "Node %1$d is not running: start it with the new release, or remove it for good with 'millrace node remove %1$d'."
+                        "Node %1$d is not running: start it with the new release, or remove it permanently with 'millrace node remove %1$d'."
                                 .formatted(node.id()));
             else if (maxLevel < level)
                 obstacles.add("Node %d runs an older release: restart it with the new one.".formatted(node.id()));

@@ -42,7 +42,7 @@ class FeatureRulesTest {
                 "The cluster can only be upgraded when all nodes run the new release. "
                         + "Node 2 runs an older release: restart it with the new one. "
                         + "Node 3 is not running: start it with the new release, "
-                        + "or remove it for good with 'millrace node remove 3'.",
+                        + "or remove it permanently with 'millrace node remove 3'.",
                 refused.message());
         assertEquals(ClusterLevel.INITIAL, cluster.image().level());
     }

@@ -42,7 +42,7 @@ class EffectiveRightsTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # what has the data, the right for its source, an ACL that denies a part of that
+            # what has the data, the permission for its source, an ACL that denies a part of that
             read topic dlq.acme.a,           read topic prices, read topic pri*
             read topic dlq.acme.b,           read topic prices, read topic pri*
             read topic dlq.acme.mixed,       read topic prices, read topic pri*
@@ -63,7 +63,7 @@ class EffectiveRightsTest {
             """)
     void aCopyFollowsTheRightForItsSource(String copy, String right, String denial) {
         cluster.allow("acme all topic _*");
-        assertFalse(cluster.allows("acme " + copy), "without the right");
+        assertFalse(cluster.allows("acme " + copy), "without the permission");
         assertTrue(cluster.allow("acme " + right).allows("acme " + copy), "granted");
         assertFalse(cluster.deny("acme " + denial).allows("acme " + copy), "denied");
         assertTrue(cluster.remove("acme " + denial).allows("acme " + copy), "not denied any more");

@@ -33,7 +33,7 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// What is missing, and the command that grants it.
     public String message() {
         var command = command();
-        return "%s needs the right to %s %s%s%s"
+        return "%s needs permission to %s %s%s%s"
                 .formatted(
                         principal,
                         operation,

@@ -13,11 +13,11 @@ class MissingRightTest {
     @Test
     void theMessageHasTheCommandThatGrantsTheRight() {
         assertEquals(
-                "User:billing needs the right to create topic orders; an administrator grants it with: "
+                "User:billing needs permission to create topic orders; an administrator grants it with: "
                         + "millrace acl allow billing create topic orders",
                 message("User:billing", Operation.CREATE, ResourceType.TOPIC, "orders"));
         assertEquals(
-                "User:billing needs the right to alter configs of the cluster; an administrator grants it with: "
+                "User:billing needs permission to alter configs of the cluster; an administrator grants it with: "
                         + "millrace acl allow billing alter-configs cluster",
                 message("User:billing", Operation.ALTER_CONFIGS, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME));
     }
@@ -26,21 +26,21 @@ class MissingRightTest {
     @Test
     void noNameCanAddAnotherCommand() {
         assertEquals(
-                "User:CN=b c needs the right to read group a'; rm; an administrator grants it with: "
+                "User:CN=b c needs permission to read group a'; rm; an administrator grants it with: "
                         + "millrace acl allow 'CN=b c' read group 'a'\\''; rm'",
                 message("User:CN=b c", Operation.READ, ResourceType.GROUP, "a'; rm"));
         assertEquals(
-                "User:ada needs the right to read group a*",
+                "User:ada needs permission to read group a*",
                 message("User:ada", Operation.READ, ResourceType.GROUP, "a*"));
         assertEquals(
-                "User:ada needs the right to read group a\nb",
+                "User:ada needs permission to read group a\nb",
                 message("User:ada", Operation.READ, ResourceType.GROUP, "a\nb"));
     }
 
     @Test
     void aTopicWithCopiesAlsoNeedsTheirSources() {
         assertEquals(
-                "User:ada needs the right to read topic dlq.a, and the sources of its records; an administrator grants"
+                "User:ada needs permission to read topic dlq.a, and the sources of its records; an administrator grants"
                         + " it with: millrace acl allow ada read topic dlq.a",
                 new MissingRight("User:ada", Operation.READ, ResourceType.TOPIC, "dlq.a").message());
     }

@@ -59,7 +59,7 @@ final class QuorumOutage {
         if (!isDue) return Optional.empty();
         hasSuggestedRecovery = isMajorityLost;
         return Optional.of(isMajorityLost ? """
-                there is no metadata quorum: start the voters that are down, %s of %s; if most are lost for good, \
+                there is no metadata quorum: start the voters that are down, %s of %s; if most are lost permanently, \
                 type on this machine: millrace cluster recover --data %s --dry-run""".formatted(down, voters, dataDir) : """
                 there is no metadata quorum, although most of the voters %s may be running: check their logs, CPUs, \
                 disks and network; on slow machines, raise controller.quorum.election.timeout.ms""".formatted(voters));

@@ -161,7 +161,8 @@ public final class DeadLetterScans {
                 return;
             }
             if (!claimed.isEmpty())
-                LOG.info("{} has dead letters of {}: its readers need the right to read those too", partition, claimed);
+                LOG.info(
+                        "{} has dead letters of {}: its readers need permission to read those too", partition, claimed);
             shard.whenImageAt(quorum.image().index()).thenAccept(_ -> Shards.execute(shard, this::scanNext));
         });
     }

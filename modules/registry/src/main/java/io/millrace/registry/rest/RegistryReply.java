@@ -65,7 +65,7 @@ public record RegistryReply(List<TopicRecord> records, int status, Map<String, S
         String what = subject.isEmpty() ? "everything" : "the subject '" + subject + "'";
         return refusal(
                 RegistryError.FORBIDDEN,
-                "You have no right to "
+                "You have no permission to "
                         + switch (action) {
                             case READ -> "read " + what;
                             case REGISTER -> "register schemas for " + what;

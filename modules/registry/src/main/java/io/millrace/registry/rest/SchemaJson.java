@@ -104,7 +104,7 @@ final class SchemaJson {
         if (forbidden.isPresent())
             return new Refused<>(
                     RegistryError.FORBIDDEN,
-                    "Resolving the schema needs the right to read the subject '" + forbidden.get()
+                    "Resolving the schema needs permission to read the subject '" + forbidden.get()
                             + "', which it refers to.");
         return switch (rules.parse(schema)) {
             case Invalid(var reason) -> new Refused<>(RegistryError.INVALID_SCHEMA, reason);

@@ -106,7 +106,7 @@ final class SettingRoutes {
         if (mode == RegistryMode.IMPORT && !call.access().allows(Action.CHANGE, "")) {
             return RegistryReply.refusal(
                     RegistryError.FORBIDDEN,
-                    "In the mode IMPORT, schemas take ids that all subjects share. So it needs the right to change "
+                    "In the mode IMPORT, schemas take ids that all subjects share. So it needs permission to change "
                             + "everything.");
         }
         var settable = EnumSet.complementOf(EnumSet.of(RegistryMode.FORWARD));

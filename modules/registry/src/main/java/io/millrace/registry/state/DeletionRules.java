@@ -56,7 +56,7 @@ public final class DeletionRules {
         if (versions.isEmpty()) {
             return new Refused<>(
                     RegistryError.SUBJECT_SOFT_DELETED,
-                    "Subject '" + subject + "' is deleted already. Set permanent=true to delete it for good.");
+                    "Subject '" + subject + "' is deleted already. Set permanent=true to delete it permanently.");
         }
         if (state.modeInScope(subject).isReadOnly()) return readOnly(subject);
         if (isPermanent && !state.activeVersions(subject).isEmpty()) {
@@ -92,7 +92,7 @@ public final class DeletionRules {
         if (schema.isDeleted() && !isPermanent) {
             return new Refused<>(
                     RegistryError.VERSION_SOFT_DELETED,
-                    name + " is deleted already. Set permanent=true to delete it for good.");
+                    name + " is deleted already. Set permanent=true to delete it permanently.");
         }
         if (state.modeInScope(subject).isReadOnly()) return readOnly(subject);
         if (!schema.isDeleted() && isPermanent) {
@@ -116,7 +116,7 @@ public final class DeletionRules {
         if (scope.isEmpty() || state.hasVersions(scope, true)) {
             return new Refused<>(
                     RegistryError.CONTEXT_NOT_EMPTY,
-                    "The context '" + context + "' is not empty. Delete its subjects for good first.");
+                    "The context '" + context + "' is not empty. Delete its subjects permanently first.");
         }
         return new Accepted<>(List.of(new ContextChange(context, false)), context);
     }

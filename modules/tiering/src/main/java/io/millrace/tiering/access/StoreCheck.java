@@ -219,7 +219,7 @@ public final class StoreCheck {
                         ? StoreResult.failed(
                                 StoreFailure.Kind.REFUSED,
                                 "it is empty, but this cluster has uploaded records. Give this node the same store as before,"
-                                        + " and as the other nodes; if that store is gone for good, switch tiering off for its topics first")
+                                        + " and as the other nodes; if that store is gone permanently, switch tiering off for its topics first")
                         : StoreResult.of(true)));
     }
 

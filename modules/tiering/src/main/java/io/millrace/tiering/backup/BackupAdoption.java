@@ -119,8 +119,8 @@ final class BackupAdoption {
         if (!problem.equals(reportedProblem))
             LOG.error(
                     "the recovered cluster cannot use the newest backup in its object store: {}. Until it can, tiered"
-                            + " topics have no leaders, and nothing is deleted in the store. If the store is gone for"
-                            + " good, set remote.storage.enable=false and remote.log.delete.on.disable=true for them",
+                            + " topics have no leaders, and nothing is deleted in the store. If the store is gone"
+                            + " permanently, set remote.storage.enable=false and remote.log.delete.on.disable=true for them",
                     problem);
         reportedProblem = problem;
     }

@@ -146,7 +146,7 @@ public final class TopicRestore {
                         ? restore(source)
                         : refuse(
                                 Errors.CLUSTER_AUTHORIZATION_FAILED,
-                                "this restore needs the right to read the topic of " + request.topic()));
+                                "this restore needs permission to read the topic of " + request.topic()));
     }
 
     private Promise<StoreResult<Boolean>> restore(TopicSource source) {
