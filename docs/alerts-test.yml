@@ -112,6 +112,51 @@ tests:
       - {eval_time: 19m, expr: &alert 'count(ALERTS{alertname="MillraceCorruptBatches",alertstate="firing"})'}
       - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceIsrShrinks
+    interval: 1m
+    input_series:
+      - series: 'millrace_isr_shrinks_total{job="millrace",instance="n1"}'
+        values: '0x4 300x24 301x6 302x6 303x6'
+    promql_expr_test:
+      - {eval_time: 13m, expr: &alert 'count(ALERTS{alertname="MillraceIsrShrinks",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert}
+      - {eval_time: 47m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceRequestsQueued
+    interval: 1m
+    input_series:
+      - series: 'millrace_requests_queued{job="millrace",instance="n1",api="Fetch"}'
+        values: '9000x30'
+      - series: 'millrace_requests_queued{job="millrace",instance="n1",api="Produce"}'
+        values: '500x9 501x20'
+    promql_expr_test:
+      - {eval_time: 13m, expr: &alert 'count(ALERTS{alertname="MillraceRequestsQueued",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceProduceLatency
+    interval: 1m
+    input_series:
+      - series: 'millrace_request_seconds_bucket{job="millrace",instance="n1",api="Produce",le="0.05"}'
+        values: '0+96x19 1918+94x30'
+      - series: 'millrace_request_seconds_bucket{job="millrace",instance="n1",api="Produce",le="0.1"}'
+        values: '0+100x50'
+      - series: 'millrace_request_seconds_bucket{job="millrace",instance="n1",api="Produce",le="+Inf"}'
+        values: '0+100x50'
+    promql_expr_test:
+      - {eval_time: 25m, expr: &alert 'count(ALERTS{alertname="MillraceProduceLatency",alertstate="firing"})'}
+      - {eval_time: 38m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceGroupLag
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_lag_records{job="millrace",instance="n1",group="g",topic="t",partition="0"}'
+        values: '5000x40'
+      - series: 'millrace_group_lag_records{job="millrace",instance="n1",group="g",topic="t",partition="1"}'
+        values: '5000x19 5001x20'
+    promql_expr_test:
+      - {eval_time: 28m, expr: &alert 'count(ALERTS{alertname="MillraceGroupLag",alertstate="firing"})'}
+      - {eval_time: 31m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceSlowProduce
     interval: 1m
     input_series:
@@ -281,9 +326,9 @@ tests:
       - series: 'millrace_disk_size_bytes{job="millrace",instance="n1",dir="d"}'
         values: '100x40'
       - series: 'millrace_disk_free_bytes{job="millrace",instance="n1",dir="d"}'
-        values: '50x9 14x30'
+        values: '21x9 19x30'
     promql_expr_test:
-      - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceDiskFillsUp",alertstate="firing"})'}
+      - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceDiskFillsUp",severity="warning",alertstate="firing"})'}
       - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
 
   - name: MillraceDiskNearlyFull

@@ -45,6 +45,15 @@ groups:
           summary: "{{ $value }} partitions have replicas that are not in sync"
           action: "A node is down or too slow: check `millrace node list` and its disk. See docs/failures.md."
 
+      # One restart of a node does not fire it.
+      - alert: MillraceIsrShrinks
+        expr: increase(millrace_isr_shrinks_total{job="millrace"}[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "replicas keep leaving the ISRs of partitions that {{ $labels.instance }} leads"
+          action: "Unless nodes are being restarted, look for a follower with a slow disk, a slow network or long pauses."
+
       - alert: MillraceReplicaConflict
         expr: millrace_replica_conflict{job="millrace"} > 0
         labels: {severity: critical}
@@ -95,6 +104,26 @@ groups:
           summary: "{{ $labels.instance }} received batches with a wrong checksum"
           action: "A client, its machine or the network corrupts data. The batches were rejected."
 
+      # The APIs that are left out wait on purpose.
+      - alert: MillraceRequestsQueued
+        expr: |
+          sum by (instance) (millrace_requests_queued{job="millrace",api!~"Fetch|ShareFetch|JoinGroup|SyncGroup"}) > 500
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} requests wait at {{ $labels.instance }}"
+          action: "See which API waits. For Produce, check the syncs of the disks here and at the followers, or add nodes."
+
+      - alert: MillraceProduceLatency
+        expr: |
+          histogram_quantile(0.95,
+            sum by (instance, le) (rate(millrace_request_seconds_bucket{api="Produce"}[5m]))) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the p95 of produce requests to {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          action: "Check millrace_log_sync_seconds here and at the followers, and millrace_loop_utilisation_percent."
+
       - alert: MillraceSlowProduce
         expr: |
           histogram_quantile(0.99,
@@ -113,6 +142,14 @@ groups:
         annotations:
           summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           action: "`millrace group describe {{ $labels.group }}` shows the members and their partitions."
+
+      - alert: MillraceGroupLag
+        expr: sum by (group, topic) (millrace_group_lag_records) > 10000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "group {{ $labels.group }} is {{ $value | humanize }} messages behind on {{ $labels.topic }}"
+          action: "millrace why GROUP names the cause."
 
       - alert: MillraceQueueHeldUp
         expr: max by (group, topic, reason) (millrace_share_stalled) > 0
@@ -214,9 +251,9 @@ groups:
           action: "Check the disk: a failing one often becomes slow first."
 
       - alert: MillraceDiskFillsUp
-        expr: 1 - millrace_disk_free_bytes / millrace_disk_size_bytes > 0.85
+        expr: 1 - millrace_disk_free_bytes / millrace_disk_size_bytes > 0.8
         for: 10m
-        labels: {severity: info}
+        labels: {severity: warning}
         annotations:
           summary: "the disk of {{ $labels.dir }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           action: "Lower retention.ms or retention.bytes of large topics, or enlarge the disk."

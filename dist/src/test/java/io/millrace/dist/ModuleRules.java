@@ -221,7 +221,7 @@ final class ModuleRules {
                     Set.of("registry/jsonschema", "registry/jsonschema/compatibility", "registry/jsonschema/pattern")),
             Map.entry("kotlin/", Set.of("registry/protobuf")),
             Map.entry("com/rabbitmq/", Set.of("link/bridge/amqp")),
-            Map.entry("com/nimbusds/", Set.of("node/token")),
+            Map.entry("com/nimbusds/", Set.of("node/token", "node/sso")),
             Map.entry("org/bouncycastle/", Set.of("certificate/bouncycastle")),
             Map.entry("software/amazon/", Set.of("store/s3", "link/connection/iam")),
             Map.entry("org/apache/hc/", Set.of("store/s3")),

@@ -11,6 +11,7 @@ import io.millrace.config.DelegationTokenSettings;
 import io.millrace.config.GroupSettingRanges;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.OidcSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.ShareGroupSettings;
@@ -48,6 +49,7 @@ class SettingReadersTest {
             ServerSettings.class,
             SaslSettings.class,
             AccessSettings.class,
+            OidcSettings.class,
             CoordinatorSettings.class,
             ShareGroupSettings.class,
             StreamsGroupSettings.class,

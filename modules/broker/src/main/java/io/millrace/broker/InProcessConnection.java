@@ -71,9 +71,12 @@ public final class InProcessConnection extends SocketlessConnection implements A
     }
 
     /// A connection of a user that needs no login here: it has a certificate, or has logged in to another node.
-    public static InProcessConnection ofUser(FrameHandler handler, Loop loop, Client client, KafkaPrincipal user) {
+    public static InProcessConnection ofUser(
+            FrameHandler handler, Loop loop, Client client, KafkaPrincipal user, Set<String> groups) {
         var connection = new InProcessConnection(handler, loop, client);
-        ConnectionState.of(connection).setPrincipal(user);
+        var state = ConnectionState.of(connection);
+        state.setPrincipal(user);
+        state.setUserGroups(groups);
         return connection;
     }
 
@@ -92,6 +95,11 @@ public final class InProcessConnection extends SocketlessConnection implements A
     /// Who the client is now. Event loop only.
     public KafkaPrincipal principal() {
         return ConnectionState.of(this).principal();
+    }
+
+    /// The groups of that user. Event loop only.
+    public Set<String> userGroups() {
+        return ConnectionState.of(this).userGroups();
     }
 
     /// Whether it is open, and its client need not log in again. Otherwise it is closed.

@@ -139,6 +139,7 @@ public final class KafkaFrameHandler implements FrameHandler {
             var response = decisions == null ? row.handle(context, message) : row.handle(context, message, decisions);
             if (!auditedNames.isEmpty()) response = logged(context, request.api(), auditedNames, response);
             throttle.onHandled(context, startNs);
+            context.countQueued(response);
             return toFrame(context, request, response, startNs, recorded);
         } catch (RuntimeException e) {
             if (context != null) context.onFailed(e);

@@ -190,7 +190,9 @@ public final class SaslFrameHandler implements FrameHandler {
 
     private void onLoggedIn(Connection connection, SaslLogin login) {
         logins.add(1);
-        ConnectionState.of(connection).setPrincipal(login.principal());
+        var state = ConnectionState.of(connection);
+        state.setPrincipal(login.principal());
+        state.setUserGroups(login.userGroups());
         connection.setClient(login.principal());
         connection.setMaxFrameBytes(Integer.MAX_VALUE);
     }

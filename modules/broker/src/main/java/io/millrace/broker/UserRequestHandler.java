@@ -33,7 +33,8 @@ public final class UserRequestHandler implements PeerHandler {
                 requests,
                 caller.connection().loop(),
                 client,
-                new KafkaPrincipal(request.principalType(), request.principalName()));
+                new KafkaPrincipal(request.principalType(), request.principalName()),
+                request.groups());
         var promise = new Promise<ByteBuffer>();
         var _ = connection.send(request.frame()).handle((response, failure) -> {
             promise.complete(failure == null ? response(true, response) : response(false, text(failure)));

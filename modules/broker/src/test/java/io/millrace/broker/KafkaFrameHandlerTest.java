@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -106,6 +107,22 @@ class KafkaFrameHandlerTest {
                 .setMaxWaitMs(60_000)
                 .setTopics(List.of(
                         new FetchTopic().setTopicId(BrokerFixture.ORDERS).setPartitions(partitions)));
+    }
+
+    @Test
+    void aRequestIsQueuedUntilItIsAnsweredOrItsClientLeaves() {
+        LongSupplier queued = () -> fixture.metrics.value("millrace_requests_queued", "api", "Fetch");
+        fixture.createOrders(1);
+        for (int i = 0; i < 2; i++) send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
+        assertEquals(2, queued.getAsLong());
+        fixture.advanceTime(60_000);
+        assertEquals(0, queued.getAsLong());
+
+        send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
+        client.disconnect();
+        assertEquals(0, queued.getAsLong());
+        fixture.advanceTime(60_000);
+        assertEquals(0, queued.getAsLong());
     }
 
     @Test

@@ -104,11 +104,14 @@ final class PopulatedBroker implements AutoCloseable {
         submit(new CreateTopics(List.of(topic), new CreationDefaults(1, 1), 0, false));
     }
 
-    /// The token of a user is the user's name; those that begin with [#WRONG] are invalid.
+    /// The token of a user is the user's name, and perhaps a dot and a group. Tokens
+    /// that begin with [#WRONG] are invalid.
     private static TokenVerifier.Result verify(String token) {
+        var parts = token.split("[.]", 2);
         return token.startsWith(WRONG)
                 ? new TokenVerifier.Result.Invalid("it is wrong")
-                : new TokenVerifier.Result.Valid(token, SESSION);
+                : new TokenVerifier.Result.Valid(
+                        parts[0], SESSION, parts.length == 1 ? Set.of() : Set.of("Group:" + parts[1]));
     }
 
     /// Executes a command of the controller.
@@ -141,7 +144,11 @@ final class PopulatedBroker implements AutoCloseable {
 
     /// A connection on which a client has sent this token.
     TestConnection logIn(String token) {
-        var client = connect();
+        return logIn(connect(), token);
+    }
+
+    /// Sends a token on a connection, which may have a login already.
+    TestConnection logIn(TestConnection client, String token) {
         send(client, ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"));
         var message = "n,,\u0001auth=Bearer %s\u0001\u0001".formatted(token).getBytes(UTF_8);
         send(client, ApiKeys.SASL_AUTHENTICATE, 2, new SaslAuthenticateRequestData().setAuthBytes(message));

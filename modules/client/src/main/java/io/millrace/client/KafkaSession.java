@@ -5,6 +5,7 @@ import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.Set;
 
 /// Sends the Kafka requests of one client, with its rights and quotas.
 public interface KafkaSession extends RequestSender {
@@ -18,6 +19,11 @@ public interface KafkaSession extends RequestSender {
 
     @Override
     String user() throws InterruptedException;
+
+    /// The groups in the token with which the client has logged in, such as `Group:finance`.
+    default Set<String> userGroups() throws InterruptedException {
+        return Set.of();
+    }
 
     /// Where it is.
     InetAddress address();

@@ -27,7 +27,12 @@ public final class AccessSettings {
                     "allow.everyone.if.no.acl.found", false)
             .doc("Whether everybody may use a topic, group or other resource for which there is no ACL.");
 
-    public static final List<ConfigKey<?>> ALL = List.of(AUTHORIZER, SUPER_USERS, OPEN_WITHOUT_ACL);
+    /// Not a Kafka setting.
+    public static final ConfigKey<String> GROUPS_CLAIM = ConfigKey.ofString("authorizer.groups.claim", "")
+            .doc("The claim of tokens that lists the user's groups, such as `groups` or `realm_access.roles`. ACLs and "
+                    + "super.users name a group as `Group:NAME`. If not set, users have no groups.");
+
+    public static final List<ConfigKey<?>> ALL = List.of(AUTHORIZER, SUPER_USERS, OPEN_WITHOUT_ACL, GROUPS_CLAIM);
 
     private AccessSettings() {}
 

@@ -416,6 +416,7 @@ public final class ServerSettings {
                     TlsSettings.ALL,
                     SaslSettings.ALL,
                     AccessSettings.ALL,
+                    OidcSettings.ALL,
                     DelegationTokenSettings.ALL,
                     ObjectStoreSettings.ALL,
                     TelemetrySettings.ALL,

@@ -6,6 +6,8 @@ import io.millrace.http.rest.route.RouteTable;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.schemas.SchemaApi;
 import io.millrace.http.server.HttpListener;
+import io.millrace.http.sso.SingleSignOn;
+import io.millrace.http.sso.SingleSignOnApi;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -119,6 +121,11 @@ public final class MonitoringServer implements AutoCloseable {
     public void serve(RestApi api) {
         listener.setMaxConnections(CONNECTIONS_FOR_PAGES + api.maxRequests());
         listener.handle(RouteTable.PATH, api);
+    }
+
+    /// Lets the console log in at an identity provider.
+    public void serve(SingleSignOn login) {
+        listener.handle(SingleSignOnApi.PATH, new SingleSignOnApi(login));
     }
 
     /// Serves the schema registry, too.

@@ -27,6 +27,8 @@ class AlertRulesTest {
             "millrace_replica_conflict",
             "millrace_stray_directories",
             "millrace_requests_total",
+            "millrace_requests_queued",
+            "millrace_isr_shrinks_total",
             "millrace_request_errors_total",
             "millrace_request_seconds_bucket",
             "millrace_group_lag_records",

@@ -6,6 +6,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.HostPort;
 import io.millrace.config.ListenerSpec.Protocol;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.OidcSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TopicDefaults;
 import io.millrace.node.startup.DataDirSetup;
@@ -22,7 +23,7 @@ final class NewNodeOptions {
 
     private static final String FILE_NAME = "invite.options";
 
-    /// For listeners that no other option describes.
+    /// For listeners that no other option describes, and for single sign-on.
     private static final String SETTINGS_FILE = "--config server.properties";
 
     private NewNodeOptions() {}
@@ -38,7 +39,8 @@ final class NewNodeOptions {
 
     /// The options as they are typed in a shell, without addresses and directories.
     static List<String> of(NodeConfig config, HostPort clusterAddress) {
-        if (config.listeners().specs().size() != 1) return List.of(SETTINGS_FILE);
+        if (config.listeners().specs().size() != 1 || OidcSettings.isEnabled(config.values()))
+            return List.of(SETTINGS_FILE);
         var listener = config.listeners().specs().getFirst();
         boolean isLoopback = listener.address().isLoopback();
         // the command listens for clients and for nodes on the same network

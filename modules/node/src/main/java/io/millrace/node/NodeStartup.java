@@ -28,6 +28,7 @@ import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.node.cluster.ClusterMetrics;
 import io.millrace.node.cluster.ClusterPeers;
+import io.millrace.node.cluster.IsrMetrics;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.cluster.LogDirectoryReports;
 import io.millrace.node.cluster.LostMetadata;
@@ -263,6 +264,7 @@ final class NodeStartup {
         LogDirectoryReports.send(logDirectories, registration);
         var configs = new EffectiveConfig(config.nodeId(), config.layers());
         ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);
+        IsrMetrics.start(quorum, loops.control(), config.nodeId(), metrics);
         return new Membership(
                 peerNetwork,
                 partitionHandler,
@@ -399,6 +401,8 @@ final class NodeStartup {
         var passwordChecks = new PasswordChecks(passwordThreads, passwordKey);
         Supplier<ConfigValues> currentValues = () -> member.configs().serverValues(quorum.image());
         var http = new RestApiStartup(config, broker, partitions.peers(), loops.all(), clock, tlsListeners.files());
+        var sso = http.singleSignOn(local.key());
+        if (sso.isPresent()) local.monitoring().serve(resources.push(sso.get()));
         var appends = new ConditionalAppends(
                 config.nodeId(),
                 broker.shards(),
@@ -422,7 +426,8 @@ final class NodeStartup {
         });
         resources.push(listeners.open(loops, broker, rates, currentValues, passwordChecks));
         peerNetwork.registerHandler(PeerApi.USER_REQUEST, new UserRequestHandler(broker.frameHandler()));
-        var sessions = http.sessions(listeners, local.monitoring().tls(), currentValues, passwordChecks, passwordKey);
+        var sessions =
+                http.sessions(listeners, local.monitoring().tls(), currentValues, passwordChecks, passwordKey, sso);
         var restApi = http.restApi(sessions, metrics.samples(), schemaStore);
         peerNetwork.registerHandler(PeerApi.HTTP_MEMBER, HttpMembers.handler(restApi));
         peerNetwork.registerHandler(PeerApi.SAMPLED_METRICS, HttpMetrics.handler(restApi));

@@ -51,7 +51,7 @@ public final class MirrorLog {
                     throw new BrokenInvariantException("%s is not older than %s".formatted(batch, partition.state()));
                 log.appendAsFollower(batch, null);
                 onAccepted(batch);
-                partition.metrics().countBytesIn(batch.sizeBytes());
+                partition.metrics().countAppend(batch);
                 bytes += batch.sizeBytes();
             }
             log.write();

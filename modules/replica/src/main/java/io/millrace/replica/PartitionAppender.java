@@ -400,7 +400,7 @@ final class PartitionAppender implements PartitionExtension.Host {
             int sizeBytes = batch.sizeBytes();
             var offsets = log.append(batch, partition.leadership().epoch());
             extensions.onAppend(batch, offsets, log.lastAppendNs());
-            partition.metrics().countBytesIn(sizeBytes);
+            partition.metrics().countAppend(batch);
             unwrittenBytes += sizeBytes;
             if (!isWriteScheduled) {
                 isWriteScheduled = true;

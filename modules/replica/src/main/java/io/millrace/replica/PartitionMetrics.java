@@ -1,5 +1,6 @@
 package io.millrace.replica;
 
+import io.millrace.model.record.RecordBatch;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The size and the traffic of one partition. Any thread may read them.
@@ -20,10 +21,10 @@ public final class PartitionMetrics {
         this.sizeBytes = sizeBytes;
     }
 
-    /// Counts bytes that a producer has sent.
-    void countBytesIn(int bytes) {
-        topic.countBytesIn(bytes);
-        trafficBytes.add(bytes);
+    /// Counts a batch that the leader has appended.
+    void countAppend(RecordBatch batch) {
+        topic.countAppend(batch);
+        trafficBytes.add(batch.sizeBytes());
         requests.increment();
     }
 

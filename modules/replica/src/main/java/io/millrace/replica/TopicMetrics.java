@@ -1,29 +1,35 @@
 package io.millrace.replica;
 
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.record.RecordBatch;
 import java.util.function.LongSupplier;
 
 /// The metrics of one topic on this node.
 final class TopicMetrics {
 
+    private static final String MESSAGES_IN = "millrace_topic_messages_in_total";
     private static final String BYTES_IN = "millrace_topic_bytes_in_total";
     private static final String BYTES_OUT = "millrace_topic_bytes_out_total";
     private static final String LOG_SIZE = "millrace_log_size_bytes";
 
     private final Metrics metrics;
     private final String topic;
+    private final Metrics.Counter messagesIn;
     private final Metrics.Counter bytesIn;
     private final Metrics.Counter bytesOut;
 
     TopicMetrics(Metrics metrics, String topic) {
         this.metrics = metrics;
         this.topic = topic;
+        this.messagesIn = metrics.counter(
+                MESSAGES_IN, "Records appended as the leader, without transaction markers.", "topic", topic);
         this.bytesIn = metrics.counter(BYTES_IN, "Bytes of batches appended.", "topic", topic);
         this.bytesOut = metrics.counter(BYTES_OUT, "Bytes of batches handed out to readers.", "topic", topic);
     }
 
-    void countBytesIn(int bytes) {
-        bytesIn.add(bytes);
+    void countAppend(RecordBatch batch) {
+        bytesIn.add(batch.sizeBytes());
+        if (!batch.isControl()) messagesIn.add(batch.recordCount());
     }
 
     void countBytesOut(int bytes) {
@@ -46,6 +52,7 @@ final class TopicMetrics {
     }
 
     void removeTopic() {
+        metrics.remove(MESSAGES_IN, "topic", topic);
         metrics.remove(BYTES_IN, "topic", topic);
         metrics.remove(BYTES_OUT, "topic", topic);
     }

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the clients of one event loop may do, by their [EffectiveRights]. Decisions are remembered until rights
-/// change, so that many ACLs do not slow down every request. Connections of the same user and address share them.
+/// change, so that many ACLs do not slow down every request. Connections with the same user, groups and address
+/// share them.
 public final class AccessDecisions {
 
     /// At the limit all decisions are forgotten. So they take a few MB at most.
@@ -33,6 +34,9 @@ public final class AccessDecisions {
     private final Map<Question, Boolean> decisions = new HashMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
 
+    /// How often the permissions have changed.
+    private long generation;
+
     public AccessDecisions(AccessRules rules, Supplier<ClusterImage> currentImage) {
         this.rules = rules;
         this.currentImage = currentImage;
@@ -40,24 +44,53 @@ public final class AccessDecisions {
 
     /// What this client may do, at any time.
     Access of(Client client) {
-        return new Access() {
+        return new ClientAccess(client);
+    }
 
-            @Override
-            public boolean allows(Operation operation, ResourceType type, String name) {
-                return isAllowed(new Question(client, operation, type, name));
-            }
+    /// Asks with only the relevant groups, so that other groups cost neither time nor memory.
+    private final class ClientAccess implements Access {
 
-            @Override
-            public boolean allowsForAny(Operation operation, ResourceType type) {
-                return isAllowed(new Question(client, operation, type, null));
+        private final Client client;
+        private Client relevant;
+
+        /// The [#generation] for which `relevant` was computed.
+        private long knownGeneration = -1;
+
+        ClientAccess(Client client) {
+            this.client = client;
+            this.relevant = client;
+        }
+
+        @Override
+        public boolean allows(Operation operation, ResourceType type, String name) {
+            return ask(operation, type, name);
+        }
+
+        @Override
+        public boolean allowsForAny(Operation operation, ResourceType type) {
+            return ask(operation, type, null);
+        }
+
+        private boolean ask(Operation operation, ResourceType type, @Nullable String name) {
+            updateImage();
+            if (knownGeneration != generation) {
+                relevant = rules.withRelevantGroups(image.accessControl().acls(), client);
+                knownGeneration = generation;
             }
-        };
+            return isAllowed(new Question(relevant, operation, type, name));
+        }
+    }
+
+    private void updateImage() {
+        var current = currentImage.get();
+        if (!current.hasSameRights(image)) {
+            decisions.clear();
+            generation++;
+        }
+        image = current;
     }
 
     private boolean isAllowed(Question question) {
-        var current = currentImage.get();
-        if (!current.hasSameRights(image)) decisions.clear();
-        image = current;
         var known = decisions.get(question);
         if (known != null) return known;
         boolean isAllowed = decide(question);

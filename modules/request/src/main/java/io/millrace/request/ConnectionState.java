@@ -28,6 +28,7 @@ public final class ConnectionState {
     private @Nullable ConcurrencyLimiter lookupLimiter;
     private @Nullable SaslLogin login;
     private KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
+    private Set<String> userGroups = Set.of();
 
     /// By client id.
     private final Map<String, ClientQuotas> quotas = new HashMap<>();
@@ -62,6 +63,19 @@ public final class ConnectionState {
     public void setPrincipal(KafkaPrincipal principal) {
         this.principal = principal;
         access = null;
+    }
+
+    /// The groups in the token of the client's latest login, such as `Group:finance`.
+    public Set<String> userGroups() {
+        return userGroups;
+    }
+
+    /// Replaces the groups. A client that logs in again may have other groups than before.
+    public void setUserGroups(Set<String> groups) {
+        if (groups.equals(userGroups)) return;
+        userGroups = groups;
+        access = null;
+        client.setUserGroups(groups);
     }
 
     /// Whether the client is a node of this cluster: it has no quotas, and what it does is not that of a user.

@@ -1,6 +1,7 @@
 package io.millrace.request;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.Promise;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
@@ -66,6 +67,11 @@ public final class RequestContext {
         return request.api().name;
     }
 
+    /// Counts the request of a client as queued for as long as it waits for `response`.
+    public void countQueued(Promise<?> response) {
+        if (!response.isDone() && !ConnectionState.isNode(connection)) metrics.countQueued(connectionState(), response);
+    }
+
     /// Counts the request when its response is ready.
     public void countRequest(long elapsedNs) {
         metrics.countRequest(elapsedNs);
@@ -123,7 +129,8 @@ public final class RequestContext {
 
     /// Who sends the request, and from where, as ACLs name it.
     public Client client() {
-        return new Client(principal().toString(), hostAddress());
+        return new Client(
+                principal().toString(), hostAddress(), connectionState().userGroups());
     }
 
     private String hostAddress() {

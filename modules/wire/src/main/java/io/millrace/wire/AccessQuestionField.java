@@ -2,9 +2,11 @@ package io.millrace.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.model.InsertionOrdered;
 import io.millrace.model.access.AccessDecision.Derived;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 
@@ -13,10 +15,24 @@ import org.apache.kafka.common.message.DescribeAclsResponseData;
 /// Other brokers ignore the field.
 public final class AccessQuestionField {
 
+    /// More than a token can have.
+    private static final int MAX_GROUPS = 20_000;
+
     private AccessQuestionField() {}
 
-    public static void add(DescribeAclsRequestData request) {
-        PrivateTag.ACCESS_QUESTION.add(request);
+    /// @param groups the principals of the user's groups
+    public static void add(Set<String> groups, DescribeAclsRequestData request) {
+        PrivateTag.ACCESS_QUESTION.add(String.join("\n", groups).getBytes(UTF_8), request);
+    }
+
+    /// The groups of the user that a request asks about; at most [#MAX_GROUPS].
+    public static Set<String> groupsIn(DescribeAclsRequestData request) {
+        return InsertionOrdered.copyOf(PrivateTag.ACCESS_QUESTION
+                .findText(request)
+                .orElse("")
+                .lines()
+                .limit(MAX_GROUPS)
+                .toList());
     }
 
     public static boolean isIn(DescribeAclsRequestData request) {

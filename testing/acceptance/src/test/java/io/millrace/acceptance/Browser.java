@@ -45,7 +45,9 @@ final class Browser implements AutoCloseable {
         var arguments = new ArrayList<>(ARGUMENTS);
         if (System.getProperty("user.name").equals("root")) arguments.add("--no-sandbox");
         var options = Map.of("binary", program("chromium"), "args", arguments);
-        var capabilities = Map.of("alwaysMatch", Map.of("browserName", "chrome", "goog:chromeOptions", options));
+        var capabilities = Map.of(
+                "alwaysMatch",
+                Map.of("browserName", "chrome", "acceptInsecureCerts", true, "goog:chromeOptions", options));
         var created = send("POST", server.resolve("/session"), Map.of("capabilities", capabilities));
         this.session = server.resolve("/session/" + created.get("sessionId").asText());
     }

@@ -28,7 +28,16 @@ final class IdentityProvider implements AutoCloseable {
 
     /// @param certificate a file with the key and the certificate of the server
     IdentityProvider(Path certificate) {
-        process = ClientPrograms.node("identity_provider.mjs", List.of(certificate.toString()), Map.of());
+        this(List.of(certificate.toString()));
+    }
+
+    /// A provider at which people can also log in to the console at this URL.
+    IdentityProvider(Path certificate, URI console) {
+        this(List.of(certificate.toString(), console.toString()));
+    }
+
+    private IdentityProvider(List<String> arguments) {
+        process = ClientPrograms.node("identity_provider.mjs", arguments, Map.of());
         process.awaitLine("listening");
         url = "https://127.0.0.1:" + process.lines("listening").getFirst();
     }
@@ -69,6 +78,13 @@ final class IdentityProvider implements AutoCloseable {
             var body = http.send(request, BodyHandlers.ofString()).body();
             return body.replaceAll(".*\"access_token\":\"([^\"]*)\".*", "$1");
         }
+    }
+
+    /// Sets the groups in the next tokens of a person or an application.
+    void setGroups(String name, String... groups) {
+        int before = process.lines("grouped").size();
+        process.writeLine("groups " + name + " " + String.join(" ", groups));
+        Await.until("the groups of " + name, () -> process.lines("grouped").size() > before);
     }
 
     /// Replaces the keys with which it signs tokens.

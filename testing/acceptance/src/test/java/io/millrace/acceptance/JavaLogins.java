@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ record JavaLogins(SecureBroker broker) {
         };
     }
 
-    private Map<String, Object> tls(String address, String protocol) {
+    private static Map<String, Object> tls(String address, String protocol, Path directory) {
         return new HashMap<>(Map.of(
                 "bootstrap.servers",
                 address,
@@ -29,11 +30,11 @@ record JavaLogins(SecureBroker broker) {
                 "ssl.truststore.type",
                 "PEM",
                 "ssl.truststore.location",
-                broker.directory.resolve("ca.pem").toString()));
+                directory.resolve("ca.pem").toString()));
     }
 
     private Map<String, Object> withPassword(String mechanism, String module, String user) {
-        var settings = tls(broker.loginAddress, "SASL_SSL");
+        var settings = tls(broker.loginAddress, "SASL_SSL", broker.directory);
         settings.put("sasl.mechanism", mechanism);
         settings.put(
                 "sasl.jaas.config",
@@ -50,22 +51,28 @@ record JavaLogins(SecureBroker broker) {
 
     /// @param source an URL, or a file with a token
     Map<String, Object> withTokenFrom(String source, String application) {
+        return withTokenFrom(source, application, broker.loginAddress, broker.directory);
+    }
+
+    /// The same for any node.
+    ///
+    /// @param directory has the file `ca.pem`
+    static Map<String, Object> withTokenFrom(String source, String application, String address, Path directory) {
         System.setProperty("org.apache.kafka.sasl.oauthbearer.allowed.urls", source);
         System.setProperty("org.apache.kafka.sasl.oauthbearer.allowed.files", source);
-        var settings = tls(broker.loginAddress, "SASL_SSL");
+        var settings = tls(address, "SASL_SSL", directory);
         settings.put("sasl.mechanism", "OAUTHBEARER");
         settings.put("sasl.oauthbearer.token.endpoint.url", source);
         settings.put("sasl.login.callback.handler.class", MODULES + "oauthbearer.OAuthBearerLoginCallbackHandler");
         settings.put("sasl.jaas.config", """
                 %soauthbearer.OAuthBearerLoginModule required clientId="%s" clientSecret="%s" \
                 ssl.truststore.type="PEM" ssl.truststore.location="%s";\
-                """.formatted(
-                        MODULES, application, application, broker.directory.resolve("ca.pem")));
+                """.formatted(MODULES, application, application, directory.resolve("ca.pem")));
         return settings;
     }
 
     private Map<String, Object> withCertificate() {
-        var settings = tls(broker.certificateAddress, "SSL");
+        var settings = tls(broker.certificateAddress, "SSL", broker.directory);
         settings.put("ssl.keystore.type", "PEM");
         settings.put(
                 "ssl.keystore.location", broker.directory.resolve("client.pem").toString());

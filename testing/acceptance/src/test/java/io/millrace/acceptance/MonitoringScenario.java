@@ -94,6 +94,40 @@ class MonitoringScenario {
     }
 
     @Test
+    void messagesAreCountedWithoutTransactionMarkers(BrokerProcess broker) throws Exception {
+        var topic = TestTopics.create(broker, "counted", 1);
+        try (var producer = ShareMembers.producer(broker, "transactional.id", topic, "compression.type", "gzip")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int i = 0; i < 7; i++) {
+                var _ = producer.send(new ProducerRecord<>(topic, "x"));
+            }
+            producer.commitTransaction();
+        }
+        assertEquals(7, sum(metrics(broker), "millrace_topic_messages_in_total", topic));
+    }
+
+    @Test
+    void theLeaderCountsAReplicaThatLeavesAndJoinsTheIsr() throws IOException {
+        try (var cluster = DevCluster.start(2);
+                var admin = TestTopics.admin(cluster.bootstrap())) {
+            TestTopics.get(admin.createTopics(List.of(new NewTopic("copied", Map.of(0, List.of(1, 2)))))
+                    .all());
+            HttpApi.of(cluster, 1).expect(201, "POST", "topics/copied/messages", "{\"value\": 1}");
+            var leader = cluster.httpUri(1, "/metrics");
+            cluster.kill9(2);
+            Await.until("a shrink", () -> isrChanges(leader, "shrinks") == isrChanges(leader, "expands") + 1);
+            cluster.restart(2);
+            Await.until("an expansion", () -> isrChanges(leader, "shrinks") == isrChanges(leader, "expands"));
+            assertEquals(0, isrChanges(cluster.httpUri(2, "/metrics"), "expands"));
+        }
+    }
+
+    private static double isrChanges(URI metrics, String kind) throws IOException {
+        return sum(get(metrics).body(), "millrace_isr_" + kind + "_total", "");
+    }
+
+    @Test
     void theLagOfAGroupIsReportedInRecordsAndSeconds(BrokerProcess broker) throws Exception {
         var topic = TestTopics.create(broker, "lagging", 1);
         var group = TestTopics.uniqueName("laggards");
@@ -187,7 +221,7 @@ class MonitoringScenario {
 
     /// There is a value for every panel once clients have written, read and committed, and one has made a mistake.
     @Test
-    void theDashboardNamesMetricsThatExist(BrokerProcess broker) throws Exception {
+    void theDashboardAndTheJmxTableNameMetricsThatExist(BrokerProcess broker) throws Exception {
         var topic = TestTopics.create(broker, "drawn", 1);
         try (var rpc = RawConnection.connect(broker);
                 var admin = TestTopics.admin(broker)) {
@@ -197,8 +231,12 @@ class MonitoringScenario {
             TestTopics.get(admin.alterConsumerGroupOffsets(TestTopics.uniqueName("painters"), committed)
                     .all());
         }
+        var docs = Path.of("..", "..", "docs");
+        var jmxTable = Files.readString(docs.resolve("monitoring.md"))
+                .split("## From Kafka's JMX metrics", -1)[1]
+                .split("\n## ", -1)[0];
         var named = Pattern.compile("\\b(millrace|jvm|process)_[a-z_]+")
-                .matcher(Files.readString(Path.of("..", "..", "docs", "dashboard.json")))
+                .matcher(Files.readString(docs.resolve("dashboard.json")) + jmxTable)
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -6,6 +6,7 @@ import io.millrace.model.Clock;
 import io.millrace.node.token.JwtVerifier;
 import io.millrace.node.token.PublishedKeys;
 import io.millrace.node.token.SavedKeys;
+import io.millrace.node.token.UserClaims;
 import io.millrace.request.login.TokenVerifier;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -43,7 +44,8 @@ final class TokenIssuer {
         var keys = new PublishedKeys(file.toUri().toString(), Duration.ofHours(1));
         keys.start(saved, new IdleLoop(), Runnable::run);
         for (var path : List.of(file, saved.file(), folder)) Files.delete(path);
-        var rules = new JwtVerifier.Rules("issuer", List.of("orders"), "sub", Duration.ofSeconds(30));
+        var rules = new JwtVerifier.Rules(
+                "issuer", List.of("orders"), new UserClaims("sub", "groups"), Duration.ofSeconds(30));
         return new JwtVerifier(rules, keys, clock);
     }
 

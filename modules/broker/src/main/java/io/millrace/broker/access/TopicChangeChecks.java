@@ -37,10 +37,8 @@ final class TopicChangeChecks {
                                     || context.access().allowsForTopic(Operation.CREATE, topic.name()),
                             CreateTopicsResponseData::new,
                             (context, response, refused) -> {
-                                var prefix = context.image()
-                                        .accessControl()
-                                        .acls()
-                                        .tenantPrefix(context.principal().toString());
+                                var prefix =
+                                        context.image().accessControl().acls().tenantPrefix(context.client());
                                 for (var topic : refused)
                                     if (response.topics().find(topic.name()) == null)
                                         response.topics().add(refusedCreation(context, topic.name(), prefix));

@@ -142,7 +142,7 @@ public final class ClientListing {
     private boolean isDenied(ClusterImage image, ClientIdentity client, ClientError.Kind error) {
         var right = error.missingRight(client.principal()).orElse(null);
         if (rules == null || right == null) return false;
-        return !new EffectiveRights(rules, image, new Client(client.principal(), client.address()))
+        return !new EffectiveRights(rules, image, new Client(client.principal(), client.address(), client.userGroups()))
                 .decide(right.operation(), right.type(), right.name())
                 .isAllowed();
     }

@@ -112,7 +112,7 @@ public final class AuditLog {
         var errors = context.errors();
         boolean isAllowed = errors.stream().noneMatch(code -> code.name().endsWith("AUTHORIZATION_FAILED"));
         var line =
-                "{\"time\":%s,\"user\":%s,\"address\":%s,\"client\":%s,\"action\":%s,\"on\":%s,\"allowed\":%s,\"errors\":%s}"
+                "{\"time\":%s,\"user\":%s,\"address\":%s,\"client\":%s,\"action\":%s,\"on\":%s,\"allowed\":%s,\"errors\":%s%s}"
                         .formatted(
                                 quote(Instant.ofEpochMilli(clock.wallMs()).toString()),
                                 quote(excerpt(context.principal().toString())),
@@ -121,9 +121,16 @@ public final class AuditLog {
                                 quote(context.api()),
                                 list(firstOf(names)),
                                 isAllowed,
-                                list(errors.stream().map(Enum::name).toList()));
+                                list(errors.stream().map(Enum::name).toList()),
+                                groupsField(context));
         if (CHANGES.contains(api)) output.accept(line);
         else LOG.debug("{}", line);
+    }
+
+    /// Empty for a user without groups.
+    private static String groupsField(RequestContext context) {
+        var groups = context.connectionState().userGroups();
+        return groups.isEmpty() ? "" : ",\"groups\":" + list(firstOf(List.copyOf(groups)));
     }
 
     private static List<String> firstOf(List<String> names) {

@@ -41,7 +41,8 @@ public final class AccessQuestionHandler implements ApiHandler<DescribeAclsReque
         if (operation.isEmpty() || type.isEmpty() || name == null || principal == null)
             return Promise.completed(response.setErrorCode(
                     context.countError(Errors.INVALID_REQUEST).code()));
-        var client = new Client(principal, Objects.requireNonNullElse(request.hostFilter(), ""));
+        var client = new Client(
+                principal, Objects.requireNonNullElse(request.hostFilter(), ""), AccessQuestionField.groupsIn(request));
         var decision = new EffectiveRights(rules, context.image(), client).decide(operation.get(), type.get(), name);
         if (decision instanceof Derived derived) AccessQuestionField.write(derived, response);
         return Promise.completed(response);

@@ -147,7 +147,18 @@ public final class DelegationTokenHandlers {
     /// With a token one could otherwise get further ones, and never lose the access.
     private static boolean mayUseTokens(RequestContext context) {
         var client = context.principal();
-        return !client.equals(KafkaPrincipal.ANONYMOUS) && !client.tokenAuthenticated();
+        return !client.equals(KafkaPrincipal.ANONYMOUS)
+                && !client.tokenAuthenticated()
+                && !isRestrictedByGroup(context);
+    }
+
+    /// A delegation token has no groups, so it would escape their denials. Administrators can remove denials.
+    private static boolean isRestrictedByGroup(RequestContext context) {
+        var acls = context.image().accessControl().acls();
+        boolean hasDenial = context.connectionState().userGroups().stream()
+                .flatMap(group -> acls.ofUserGroup(group).stream())
+                .anyMatch(acl -> !acl.isAllowing());
+        return hasDenial && !context.access().allowsInCluster(Operation.ALTER);
     }
 
     private static CreateDelegationTokenResponseData refusedCreation(

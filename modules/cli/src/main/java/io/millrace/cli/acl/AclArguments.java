@@ -30,7 +30,10 @@ public final class AclArguments {
     /// Rights that belong together.
     private static final List<String> ROLES = List.of("producer", "consumer", "streams", "tenant", "administrator");
 
-    @Parameters(index = "0", paramLabel = "USER", description = "The user, such as billing; '*' for all.")
+    @Parameters(
+            index = "0",
+            paramLabel = "USER",
+            description = "The user, such as billing; Group:NAME for a group of users; '*' for all.")
     String user = "";
 
     @Parameters(

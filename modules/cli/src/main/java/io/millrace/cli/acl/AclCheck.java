@@ -23,8 +23,10 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.wire.AccessQuestionField;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,6 +59,9 @@ final class AclCheck extends AdminCommand {
 
     @Option(names = "--host", paramLabel = "ADDRESS", description = "The address from which the user connects.")
     private String host = "";
+
+    @Option(names = "--member-of", paramLabel = "NAME", description = "A group in the user's token; repeatable.")
+    private List<String> memberOf = new ArrayList<>();
 
     private Operation operation = Operation.ALL;
     private @Nullable ResourcePattern resources;
@@ -93,7 +98,7 @@ final class AclCheck extends AdminCommand {
             return ExitCode.OK;
         }
         if (rules == null) throw new IllegalStateException("the cluster has no nodes");
-        var client = new Client(Acls.principal(user), host);
+        var client = new Client(Acls.principal(user), host, groups());
         var byAcls = rules.decide(AclSet.of(Acls.read(kafka())), client, operation, checked.type(), checked.name());
         var decision =
                 derived(client, checked).<AccessDecision>map(found -> found).orElse(byAcls);
@@ -104,10 +109,16 @@ final class AclCheck extends AdminCommand {
         return decision.isAllowed() ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    private Set<String> groups() {
+        var groups = new LinkedHashSet<String>();
+        for (var name : memberOf) groups.add(name.startsWith(Client.GROUP_PREFIX) ? name : Client.GROUP_PREFIX + name);
+        return groups;
+    }
+
     private Optional<Derived> derived(Client client, ResourcePattern checked) throws Exception {
         var request =
                 Acls.filterFor(new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW));
-        AccessQuestionField.add(request);
+        AccessQuestionField.add(client.groups(), request);
         var response = kafka().send(Call.of(request));
         Errors.forCode(response.errorCode()).maybeThrow();
         return AccessQuestionField.read(response);

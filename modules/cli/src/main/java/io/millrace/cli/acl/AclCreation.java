@@ -17,8 +17,11 @@ import io.millrace.model.access.ResourceType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Adds the ACLs of `acl allow` and `acl deny`.
 final class AclCreation {
@@ -33,8 +36,11 @@ final class AclCreation {
         var acls = creation.acls();
         var warnings = new ArrayList<>(unknownNames(command.kafka(), acls, undo));
         try {
-            var warning = warning(NodeAccessSettings.read(command.kafka()));
+            var settings = NodeAccessSettings.read(command.kafka());
+            var warning = warning(settings);
             if (!warning.isEmpty()) warnings.add(warning);
+            if (acls.stream().anyMatch(Acl::isForUserGroup))
+                groupsWarning(settings).ifPresent(warnings::add);
         } catch (ClientException e) {
             // who may add ACLs need not have the right to read settings; the ACLs are added
             if (!e.isMissingRight()) throw e;
@@ -67,13 +73,26 @@ final class AclCreation {
 
     /// Names the nodes that do not enforce ACLs; empty if there are none.
     static String warning(SortedMap<Integer, ConfigValues> settings) {
-        var open = settings.entrySet().stream()
-                .filter(node -> AccessSettings.rules(node.getValue()) == null)
-                .map(node -> node.getKey().toString())
-                .toList();
+        var open = nodesWith(settings, values -> AccessSettings.rules(values) == null);
         return open.isEmpty()
                 ? ""
                 : "every client may do everything on these nodes: %s; restart them with authorizer.class.name"
-                        .formatted(String.join(", ", open));
+                        .formatted(open);
+    }
+
+    /// Names the nodes that do not read groups from tokens, such as nodes of older releases.
+    static Optional<String> groupsWarning(SortedMap<Integer, ConfigValues> settings) {
+        var nodes = nodesWith(
+                settings, values -> values.get(AccessSettings.GROUPS_CLAIM).isEmpty());
+        if (nodes.isEmpty()) return Optional.empty();
+        return Optional.of("ACLs for groups of users have no effect on these nodes: %s; restart them with %s"
+                .formatted(nodes, AccessSettings.GROUPS_CLAIM.name()));
+    }
+
+    private static String nodesWith(SortedMap<Integer, ConfigValues> settings, Predicate<ConfigValues> condition) {
+        return settings.entrySet().stream()
+                .filter(node -> condition.test(node.getValue()))
+                .map(node -> node.getKey().toString())
+                .collect(Collectors.joining(", "));
     }
 }

@@ -94,6 +94,14 @@ class AclArgumentsTest {
     }
 
     @Test
+    void nodesThatReadNoGroupsAreNamed() {
+        var reading = ConfigValues.of(Map.of("authorizer.groups.claim", "groups"));
+        var warning = AclCreation.groupsWarning(new TreeMap<>(Map.of(1, reading, 2, ConfigValues.EMPTY)))
+                .orElseThrow();
+        assertTrue(warning.contains("on these nodes: 2;"), warning);
+    }
+
+    @Test
     void nodesThatDoNotEnforceAclsAreNamed() {
         var enforcing = ConfigValues.of(
                 Map.of("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"));

@@ -105,7 +105,7 @@ public final class Tokens {
         var code = Errors.forCode(errorCode);
         if (code == Errors.NONE) return;
         var reason = code == Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
-                ? "a client without a login, or with such a token, cannot manage them"
+                ? "a client without a login, with such a token, or in a group with a deny ACL cannot manage them"
                 : code.message();
         throw ClientException.refused(code, Optional.of(reason), "delegation tokens");
     }

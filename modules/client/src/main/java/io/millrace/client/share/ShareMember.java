@@ -44,7 +44,8 @@ final class ShareMember {
     /// member stays in its group at the source of a link.
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(25);
 
-    record Key(String user, String group, Set<String> topics) {}
+    /// @param userGroups logins of one user with different groups have different permissions, so they share no member
+    record Key(String user, Set<String> userGroups, String group, Set<String> topics) {}
 
     private final Key key;
     private final String id = Uuid.randomUuid().toString();

@@ -73,7 +73,7 @@ final class ShareMembers {
 
     /// The member for a request.
     Entry open(KafkaSession kafka, String group, Set<String> topics) throws ClientException, InterruptedException {
-        var key = new ShareMember.Key(kafka.user(), group, topics);
+        var key = new ShareMember.Key(kafka.user(), kafka.userGroups(), group, topics);
         synchronized (entries) {
             if (isClosed) throw new ClientException(new Failure.Stopping());
             var entry = entries.get(key);

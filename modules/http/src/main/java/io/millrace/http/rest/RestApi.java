@@ -330,11 +330,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
     }
 
     private void send(HttpExchange exchange, RestResponse response) throws IOException {
+        response.setHeaders(exchange);
         var headers = exchange.getResponseHeaders();
-        headers.set("Content-Type", response.contentType());
-        headers.set("Cache-Control", "no-store");
-        headers.set("X-Content-Type-Options", "nosniff");
-        response.headers().forEach(headers::set);
         if (response.status() == 401) headers.set("WWW-Authenticate", BrowserRequests.challenge(exchange));
         if (response.status() == 405) headers.set("Allow", routes.methodsOf(pathOf(exchange)));
         var streamed = response.streamed();
@@ -346,15 +343,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             }
             return;
         }
-        sendBody(exchange, response);
-    }
-
-    private static void sendBody(HttpExchange exchange, RestResponse response) throws IOException {
-        int length = response.body().remaining();
-        exchange.sendResponseHeaders(response.status(), length == 0 ? -1 : length);
-        try (var out = exchange.getResponseBody()) {
-            out.write(response.body().array());
-        }
+        response.sendBody(exchange);
     }
 
     private static Problem tooMany() {

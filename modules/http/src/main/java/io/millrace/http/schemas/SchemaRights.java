@@ -21,7 +21,7 @@ record SchemaRights(AccessRules rules, KafkaSession session, Client client) impl
     static RegistryAccess of(@Nullable AccessRules rules, KafkaSession session) throws InterruptedException {
         if (rules == null) return RegistryAccess.UNLIMITED;
         return new SchemaRights(
-                rules, session, new Client(session.user(), session.address().getHostAddress()));
+                rules, session, new Client(session.user(), session.address().getHostAddress(), session.userGroups()));
     }
 
     @Override

@@ -31,12 +31,38 @@ export function userName() {
 }
 
 export function login(name, password) {
+  logout();
   const bytes = new TextEncoder().encode(`${name}:${password}`);
   sessionStorage.setItem(KEY, 'Basic ' + btoa(String.fromCharCode(...bytes)));
   sessionStorage.setItem(KEY + '.name', name);
 }
 
+/// Keeps a session from the identity provider.
+export function loginWithSession({user, token, ticket}) {
+  sessionStorage.setItem(KEY, 'Bearer ' + token);
+  sessionStorage.setItem(KEY + '.name', user);
+  sessionStorage.setItem(KEY + '.ticket', ticket);
+}
+
+/// What renews or ends such a session; null for other logins.
+export const sessionTicket = () => sessionStorage.getItem(KEY + '.ticket');
+
+let renewal = null;
+
+/// Requests share a renewal, because a provider may accept a refresh token only once.
+function renew() {
+  const ticket = sessionTicket();
+  renewal ??= sendOnce('POST', '/sso/renew', {body: {ticket}}).then(session => {
+    if (ticket === sessionTicket()) loginWithSession(session); // unless the user has logged out meanwhile
+  }, problem => {
+    if (problem.status === 401 && ticket === sessionTicket()) logout();
+    throw problem;
+  }).finally(() => { renewal = null; });
+  return renewal;
+}
+
 export function logout() {
+  sessionStorage.removeItem(KEY + '.ticket');
   sessionStorage.removeItem(KEY);
   sessionStorage.removeItem(KEY + '.name');
 }
@@ -54,7 +80,22 @@ function segment(value) {
 }
 
 /// Sends a request to `/api/v1/...`, or to a path of the node that begins with a slash, and returns the JSON of the response.
-export async function send(method, target, {query, body, signal, type} = {}) {
+export async function send(method, target, options) {
+  const login = sessionStorage.getItem(KEY);
+  try {
+    return await sendOnce(method, target, options).catch(async problem => {
+      if (problem.status !== 401 || !sessionTicket()) throw problem;
+      if (login === sessionStorage.getItem(KEY)) await renew();
+      return sendOnce(method, target, options);
+    });
+  } catch (problem) {
+    if (problem.status === 401) onLoginRequired(login ? problem.message : '');
+    throw problem;
+  }
+}
+
+/// The same, but it neither renews a session nor asks for a login.
+export async function sendOnce(method, target, {query, body, signal, type} = {}) {
   // without X-Requested-With, the browser would ask for a password itself
   const headers = {Accept: 'application/json', 'X-Requested-With': 'millrace'};
   const login = sessionStorage.getItem(KEY);
@@ -83,9 +124,7 @@ export async function send(method, target, {query, body, signal, type} = {}) {
     content = {detail: response.status === 413 ? 'the request is too large for the proxy' : `the response is not JSON (status ${response.status})`};
   }
   if (response.ok) return content;
-  const problem = new Problem(response.status, content);
-  if (response.status === 401) onLoginRequired(login ? problem.message : '');
-  throw problem;
+  throw new Problem(response.status, content);
 }
 
 export const get = (target, query, signal) => send('GET', target, {query, signal});

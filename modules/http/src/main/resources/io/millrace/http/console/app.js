@@ -5,6 +5,7 @@ import {get, login, logout, userName, whenLoginIsRequired} from './api.js';
 import {openDialog, field} from './dialog.js';
 import {problemText} from './problem.js';
 import {showProblems} from './banner.js';
+import {finishSignOn, signOnButton, signOut} from './sso.js';
 
 const PAGES = {
   '': () => import('./overview.js'),
@@ -106,6 +107,7 @@ function askForLogin(reason, closable = false) {
     closable,
     content: [
       reason && h('p', null, reason),
+      signOnButton(),
       field('Name', h('input', {name: 'name', autocomplete: 'username', required: true, autofocus: true})),
       field('Password', h('input', {name: 'password', type: 'password', autocomplete: 'current-password'})),
     ],
@@ -134,11 +136,19 @@ function showSession(hasLogins = false) {
   }
   replace(session, [
     h('span', null, name),
-    h('button', {type: 'button', click: () => { logout(); location.reload(); }}, 'Log out'),
+    h('button', {type: 'button', click: leave}, 'Log out'),
   ]);
 }
 
 let cluster = new AbortController();
+
+function leave() {
+  current.abort();
+  cluster.abort();
+  main.replaceChildren();
+  signOut().catch(problem => askForLogin(`You are logged out here, but not at the identity provider: ${problem.message}`));
+  showSession();
+}
 
 /// Keeps the banner up to date.
 function watchCluster() {
@@ -177,4 +187,4 @@ addEventListener('keydown', event => {
   event.preventDefault();
   search.focus();
 });
-start();
+finishSignOn().catch(problem => askForLogin(problem.message, true)).then(start);

@@ -109,7 +109,7 @@ function addRight(onChanged) {
     title: 'Add a permission',
     action: 'Add',
     content: [
-      field('Who', h('input', {name: 'principal', required: true, autofocus: true, autocomplete: 'off', placeholder: 'billing'}), 'The name of a user; * for everybody'),
+      field('Who', h('input', {name: 'principal', required: true, autofocus: true, autocomplete: 'off', placeholder: 'billing'}), 'The name of a user; Group:NAME for a group of the identity provider; * for everybody'),
       field('Permission', h('select', {name: 'permission'}, h('option', {value: 'allow'}, 'may'), h('option', {value: 'deny'}, 'may not'))),
       field('Kind', type), field('Name', resource), field('Operation', operation),
     ],

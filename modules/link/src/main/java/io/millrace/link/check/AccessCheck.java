@@ -101,7 +101,7 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
         var known = new HashSet<>(List.of(Acl.ANYONE, "User:ANONYMOUS"));
         cluster.image().accessControl().scramCredentials().keySet().forEach(user -> known.add(user.principal()));
         return copied.stream()
-                .filter(Acl::isAllowing)
+                .filter(acl -> acl.isAllowing() && !acl.isForUserGroup())
                 .map(Acl::principal)
                 .filter(known::add)
                 .sorted()

@@ -98,6 +98,10 @@ public enum ClusterLevel {
     /// The metadata has the [Provenance] of dead-letter topics and views. Older releases cannot read its records.
     public static final ClusterLevel PROVENANCE = RECOVERY;
 
+    /// Requests that a node forwards for a client of the HTTP port have the groups of the user. Older releases cannot
+    /// read such requests.
+    public static final ClusterLevel USER_GROUPS = LARGE_CLUSTERS;
+
     /// The name of the feature in [ClusterProperties#features()].
     public static final String FEATURE = "millrace.version";
 

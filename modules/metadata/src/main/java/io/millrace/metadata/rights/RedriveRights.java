@@ -82,6 +82,22 @@ public final class RedriveRights {
             clients.add(new Client(acl.principal(), acl.host()));
             for (var host : commonHosts) clients.add(new Client(acl.principal(), host));
         }
+        var denials = all.matching(TOPIC, source).stream()
+                .filter(acl -> !acl.isAllowing())
+                .toList();
+        for (var grant : all.matching(TOPIC, deadLetters)) {
+            if (!grant.isAllowing()) continue;
+            for (var denial : denials) {
+                if (denial.isForUserGroup()) clients.add(memberOf(denial, grant));
+                else if (grant.isForUserGroup()) clients.add(memberOf(grant, denial));
+            }
+        }
         return clients;
+    }
+
+    /// A client to which both ACLs apply. The members of groups are not known, so anybody may be in any group.
+    private static Client memberOf(Acl ofGroup, Acl other) {
+        var host = other.host().equals(Acl.ANY_HOST) ? ofGroup.host() : other.host();
+        return new Client(other.principal(), host, Set.of(ofGroup.principal()));
     }
 }

@@ -52,7 +52,7 @@ final class ClusterWithAcls {
 
     /// @param isOpen the value of `allow.everyone.if.no.acl.found`
     ClusterWithAcls(boolean isOpen) {
-        rules = new AccessRules(Set.of("User:admin"), isOpen);
+        rules = new AccessRules(Set.of("User:admin", "Group:admins"), isOpen);
         execute(new CreateCluster("c"));
         execute(new RegisterNode(1, Uuid.ONE_UUID, Uuid.ONE_UUID, "", List.of(), true));
         execute(new ActivateNode(1, Uuid.ONE_UUID));
@@ -143,9 +143,9 @@ final class ClusterWithAcls {
         return this;
     }
 
-    boolean allows(String right) {
+    boolean allows(String right, String... groups) {
         var asked = acl(right, Acl.Permission.ALLOW);
-        return new EffectiveRights(rules, image, new Client(asked.principal(), "10.0.0.7"))
+        return new EffectiveRights(rules, image, new Client(asked.principal(), "10.0.0.7", Set.of(groups)))
                 .decide(
                         asked.operation(),
                         asked.resources().type(),
@@ -165,7 +165,7 @@ final class ClusterWithAcls {
                 ? ResourcePattern.startingWith(type, name.substring(0, name.length() - 1))
                 : ResourcePattern.of(type, name);
         var host = words.length > 4 ? words[4] : Acl.ANY_HOST;
-        return new Acl(
-                pattern, "User:" + words[0], host, Operation.valueOf(words[1].toUpperCase(Locale.ROOT)), permission);
+        var principal = words[0].startsWith(Client.GROUP_PREFIX) ? words[0] : "User:" + words[0];
+        return new Acl(pattern, principal, host, Operation.valueOf(words[1].toUpperCase(Locale.ROOT)), permission);
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Decides what clients may do, as Kafka's StandardAuthorizer does: super users may do everything, then ACLs that
@@ -26,7 +27,7 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
 
     /// Decides whether `client` may do `operation` with the resource `type`, `name`.
     public AccessDecision decide(AclSet acls, Client client, Operation operation, ResourceType type, String name) {
-        if (superUsers.contains(client.principal())) return new SuperUser();
+        if (isSuperUser(client)) return new SuperUser();
         var ofResource = acls.matching(type, name);
         if (ofResource.isEmpty()) return new NoAclForResource(isOpenWithoutAcl(type));
         AccessDecision decision = new NoMatchingAcl();
@@ -36,6 +37,18 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
             if (!acl.isAllowing()) break;
         }
         return decision;
+    }
+
+    private boolean isSuperUser(Client client) {
+        return superUsers.stream().anyMatch(client::hasPrincipal);
+    }
+
+    /// The same client with only the groups that can influence a decision. A token may have hundreds of others.
+    public Client withRelevantGroups(AclSet acls, Client client) {
+        var relevant = new TreeSet<String>();
+        for (var group : client.groups())
+            if (superUsers.contains(group) || !acls.ofUserGroup(group).isEmpty()) relevant.add(group);
+        return new Client(client.principal(), client.host(), relevant);
     }
 
     /// Users and delegation tokens are never open: who may use them can act as somebody else.
@@ -67,7 +80,7 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
 
     /// Whether there may be a resource of this type with which `client` may do `operation`.
     public boolean isAllowedForAny(AclSet acls, Client client, Operation operation, ResourceType type) {
-        if (superUsers.contains(client.principal())) return true;
+        if (isSuperUser(client)) return true;
         var allowed = new ArrayList<ResourcePattern>();
         var denied = new ArrayList<ResourcePattern>();
         for (var acl : acls.ofType(type))

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /// A rule that allows or denies a user an operation on resources.
 ///
-/// @param principal type and name of the user, such as `User:anna`; [#ANYONE] for all
+/// @param principal type and name of a user or a group, such as `User:anna` or `Group:finance`; [#ANYONE] for all
 /// @param host      the address that the user connects from; [#ANY_HOST] for all
 public record Acl(
         ResourcePattern resources, String principal, String host, Operation operation, Permission permission) {
@@ -35,6 +35,11 @@ public record Acl(
         }
     }
 
+    /// Whether the principal is a group of users.
+    public boolean isForUserGroup() {
+        return principal.startsWith(Client.GROUP_PREFIX);
+    }
+
     public boolean isAllowing() {
         return permission == Permission.ALLOW;
     }
@@ -43,7 +48,7 @@ public record Acl(
     ///
     /// Only permissions include other operations: who is denied to read may still see the resource.
     boolean appliesTo(Client client, Operation requested) {
-        if (!principal.equals(client.principal()) && !principal.equals(ANYONE)) return false;
+        if (!client.hasPrincipal(principal) && !principal.equals(ANYONE)) return false;
         if (!host.equals(ANY_HOST) && !host.equals(client.host())) return false;
         return isAllowing() ? operation.includes(requested) : operation == requested || operation == Operation.ALL;
     }

@@ -22,6 +22,7 @@ public final class AclSet {
 
     private final Map<Uuid, Acl> byId;
     private final Map<ResourceType, TypeIndex> indexes = new EnumMap<>(ResourceType.class);
+    private final Map<String, List<Acl>> byUserGroup = new HashMap<>();
 
     /// The ACLs for one type of resources, by the name in their pattern.
     private static final class TypeIndex {
@@ -69,9 +70,14 @@ public final class AclSet {
     /// @param byId each ACL by its id
     public AclSet(Map<Uuid, Acl> byId) {
         this.byId = InsertionOrdered.copyOf(byId);
-        for (var acl : this.byId.values())
+        for (var acl : this.byId.values()) {
             indexes.computeIfAbsent(acl.resources().type(), _ -> new TypeIndex())
                     .add(acl);
+            if (acl.isForUserGroup())
+                byUserGroup
+                        .computeIfAbsent(acl.principal(), _ -> new ArrayList<>())
+                        .add(acl);
+        }
     }
 
     /// A set to decide with, whose ids have no meaning.
@@ -97,6 +103,11 @@ public final class AclSet {
         return index == null ? List.of() : Collections.unmodifiableList(index.all);
     }
 
+    /// The ACLs for a group of users, such as `Group:finance`.
+    public List<Acl> ofUserGroup(String principal) {
+        return Collections.unmodifiableList(byUserGroup.getOrDefault(principal, List.of()));
+    }
+
     /// Whether an ACL denies `client` this operation for some resource of this type.
     public boolean deniesAny(Client client, Operation operation, ResourceType type) {
         return ofType(type).stream().anyMatch(acl -> !acl.isAllowing() && acl.appliesTo(client, operation));
@@ -119,6 +130,14 @@ public final class AclSet {
                 .map(acl -> acl.resources().name())
                 .filter(prefix -> Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
                         .allMatch(type -> matching(type, prefix).contains(tenantAcl(principal, type, prefix))))
+                .findFirst();
+    }
+
+    /// The prefix of the user, or else of the first of its groups that is a tenant.
+    public Optional<String> tenantPrefix(Client client) {
+        return Stream.concat(
+                        Stream.of(client.principal()), client.groups().stream().filter(byUserGroup::containsKey))
+                .flatMap(principal -> tenantPrefix(principal).stream())
                 .findFirst();
     }
 

@@ -53,7 +53,9 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// The command that grants the right; empty if the name would mean something else in it. Names come from
     /// clients, and people paste the command into a shell.
     public String command() {
-        var user = principal.startsWith(USER) ? principal.substring(USER.length()) : principal;
+        // without its type, a name such as Group:finance would be another principal
+        boolean isPlainName = principal.startsWith(USER) && principal.indexOf(':', USER.length()) < 0;
+        var user = isPlainName ? principal.substring(USER.length()) : principal;
         boolean isPattern = name.endsWith(ResourcePattern.ANY_NAME) || user.equals("*");
         if (isPattern || name.length() > MAX_NAME_CHARS || !isArgument(user) || !isArgument(name)) return "";
         var resource = type == ResourceType.CLUSTER ? "cluster" : word(type) + " " + quote(name);

@@ -1,11 +1,15 @@
 package io.millrace.model.activity;
 
+import java.util.Set;
+
 /// Who a client is. Connections with the same identity count as one client.
 ///
 /// @param principal such as `User:anna`
 /// @param address   the IP address
 /// @param software  the name of its library; empty if it has not told it, and then `version` is empty too
-public record ClientIdentity(String principal, String clientId, String address, String software, String version) {
+/// @param userGroups the groups in its token. Only the node that it is connected to knows them: they are not sent
+public record ClientIdentity(
+        String principal, String clientId, String address, String software, String version, Set<String> userGroups) {
 
     private static final int MAX_CHARS = 128;
 
@@ -13,6 +17,11 @@ public record ClientIdentity(String principal, String clientId, String address, 
         clientId = shortened(clientId);
         software = printable(software, MAX_CHARS);
         version = printable(version, MAX_CHARS);
+    }
+
+    /// A client without groups.
+    public ClientIdentity(String principal, String clientId, String address, String software, String version) {
+        this(principal, clientId, address, software, version, Set.of());
     }
 
     /// The principal without its type.

@@ -108,4 +108,10 @@ class AccessRulesTest {
         assertFalse(open.decide(acls, BILL, Operation.READ, ResourceType.TOPIC, "orders")
                 .isAllowed());
     }
+
+    @Test
+    void theSuggestedCommandDoesNotTakeAUserForAGroup() {
+        var right = new MissingRight("User:Group:sales", Operation.READ, ResourceType.TOPIC, "orders");
+        assertEquals("millrace acl allow User:Group:sales read topic orders", right.command());
+    }
 }

@@ -12,6 +12,7 @@ import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.access.Operation;
 import io.millrace.node.cluster.ResponseWait;
@@ -43,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The session of one client of the HTTP port. Requests for this node go to its connection; others go to their
-/// nodes with the name of the user, whose rights are checked there.
+/// nodes with the name and the groups of the user, whose rights are checked there.
 final class HttpSession implements KafkaSession, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpSession.class);
@@ -75,6 +76,8 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     /// The permissions that the cluster has confirmed within a second, so that few requests have to ask.
     private record Granted(ClusterImage image, long sinceNs, Set<Permission> permissions) {}
 
+    private record User(KafkaPrincipal principal, Set<String> groups) {}
+
     /// Shared by the threads of the session's requests.
     private volatile @Nullable Granted granted;
 
@@ -83,7 +86,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     private volatile boolean isClosed;
 
     /// Null until the thread of a request asks for it.
-    private volatile @Nullable CompletableFuture<KafkaPrincipal> principal;
+    private volatile @Nullable CompletableFuture<User> loggedInUser;
 
     /// When the connection was last found usable.
     private volatile long checkedNs;
@@ -119,6 +122,18 @@ final class HttpSession implements KafkaSession, AutoCloseable {
             throw Problem.of(
                     503, "not available now", "the login could not be checked: " + e.getMessage(), "retry later");
         }
+        requireLevelForGroups();
+    }
+
+    /// Without its groups, a request to an older node would escape their denials.
+    private void requireLevelForGroups() throws Problem, InterruptedException {
+        if (image().level().includes(ClusterLevel.USER_GROUPS) || userGroups().isEmpty()) return;
+        close();
+        throw Problem.of(
+                503,
+                "upgrade not finished",
+                "the token has groups, which not all nodes may know yet",
+                "upgrade all nodes, and then run: millrace cluster upgrade");
     }
 
     /// When the last request was sent.
@@ -150,20 +165,29 @@ final class HttpSession implements KafkaSession, AutoCloseable {
 
     @Override
     public String user() throws InterruptedException {
+        return awaitUser().principal().toString();
+    }
+
+    @Override
+    public Set<String> userGroups() throws InterruptedException {
+        return awaitUser().groups();
+    }
+
+    private User awaitUser() throws InterruptedException {
         try {
-            return principal().get().toString();
+            return loggedInUser().get();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
     }
 
     /// The event loop is asked only once: nobody asks before the login, and there is no second login.
-    private CompletableFuture<KafkaPrincipal> principal() {
-        var known = principal;
+    private CompletableFuture<User> loggedInUser() {
+        var known = loggedInUser;
         if (known != null) return known;
-        var asked = new CompletableFuture<KafkaPrincipal>();
-        connection.loop().execute(() -> asked.complete(connection.principal()));
-        principal = asked;
+        var asked = new CompletableFuture<User>();
+        connection.loop().execute(() -> asked.complete(new User(connection.principal(), connection.userGroups())));
+        loggedInUser = asked;
         return asked;
     }
 
@@ -224,10 +248,11 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     }
 
     private CompletableFuture<ByteBuffer> forward(UserRequests requests, int node, ByteBuffer frame, Duration timeout) {
-        return principal().thenCompose(user -> {
+        return loggedInUser().thenCompose(user -> {
             var request = new UserRequest(
-                    user.getPrincipalType(),
-                    user.getName(),
+                    user.principal().getPrincipalType(),
+                    user.principal().getName(),
+                    user.groups(),
                     connection.remoteAddress().getAddress(),
                     cluster.listener(),
                     frame);

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -177,7 +178,8 @@ final class HttpSessions implements KafkaSessions {
             throw unauthorized(String.valueOf(e.getMessage()));
         }
         return new HttpSession(
-                InProcessConnection.ofUser(handlers.anonymous(), nextLoop(), clientOf(credentials), user), cluster);
+                InProcessConnection.ofUser(handlers.anonymous(), nextLoop(), clientOf(credentials), user, Set.of()),
+                cluster);
     }
 
     private Loop nextLoop() {

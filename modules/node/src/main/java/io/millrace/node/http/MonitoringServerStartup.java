@@ -8,6 +8,7 @@ import io.millrace.http.OtlpExporter;
 import io.millrace.http.PrometheusMetrics;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.schemas.SchemaApi;
+import io.millrace.http.sso.SingleSignOn;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
@@ -74,6 +75,11 @@ public final class MonitoringServerStartup implements AutoCloseable {
     /// Serves the REST API, as soon as the server is open.
     public void serve(RestApi api) {
         var _ = serverFuture.thenAccept(server -> server.ifPresent(open -> open.serve(api)));
+    }
+
+    /// Serves the console's login, as soon as the server is open.
+    public void serve(SingleSignOn login) {
+        var _ = serverFuture.thenAccept(server -> server.ifPresent(open -> open.serve(login)));
     }
 
     /// Serves the schema registry, as soon as the server is open.

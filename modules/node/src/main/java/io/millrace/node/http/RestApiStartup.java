@@ -5,6 +5,7 @@ import io.millrace.client.read.NodeFetches;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
+import io.millrace.config.OidcSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TlsSettings;
@@ -28,11 +29,13 @@ import io.millrace.node.listener.CurrentLogins;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.listener.ListenerLogins;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.node.sso.OidcLogin;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.tls.ListenerTls;
 import io.millrace.node.token.SavedKeys;
 import io.millrace.request.login.PasswordChecks;
+import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
 import io.millrace.wire.BuildInfo;
 import java.net.InetSocketAddress;
@@ -71,12 +74,14 @@ public final class RestApiStartup {
     /// @param tls     of the HTTP port, if it has any
     /// @param values  the current settings of this node; called on any thread
     /// @param hmacKey random bytes
+    /// @param sso     the console's single sign-on, if it has any
     public KafkaSessions sessions(
             KafkaListeners listeners,
             Optional<ListenerTls> tls,
             Supplier<ConfigValues> values,
             PasswordChecks checks,
-            byte[] hmacKey)
+            byte[] hmacKey,
+            Optional<OidcLogin> sso)
             throws StartupException, InterruptedException {
         var logins = ListenerLogins.read(config.values(), TlsSettings.HTTP, clock);
         if (logins.keys() != null)
@@ -88,10 +93,12 @@ public final class RestApiStartup {
                 () -> !SaslSettings.plainLoginModule(values.get(), TlsSettings.HTTP)
                         .isEmpty(),
                 listeners.loginsForHttp(isLocal, values));
+        var anonymous = listeners.anonymousHttpClients(config.values().get(ServerSettings.HTTP_ANONYMOUS_OK));
         var handlers = new HttpSessions.Handlers(
-                broker.saslFrameHandlers().apply(current, checks),
+                broker.saslFrameHandlers()
+                        .apply(sso.isPresent() ? () -> sso.get().addTo(current.get()) : current, checks),
                 broker.frameHandler(),
-                listeners.anonymousHttpClients(config.values().get(ServerSettings.HTTP_ANONYMOUS_OK)),
+                sso.isPresent() ? anonymous.withLogins() : anonymous,
                 name -> tls.map(settings -> settings.principal(name)).orElse(KafkaPrincipal.ANONYMOUS));
 
         var cluster = new HttpSession.Cluster(
@@ -102,6 +109,13 @@ public final class RestApiStartup {
                 userRequests("http polls"),
                 clock);
         return new HttpSessions(handlers, cluster, loops, clock, hmacKey);
+    }
+
+    /// The console's single sign-on; empty if the settings name no provider.
+    public Optional<OidcLogin> singleSignOn(ClusterKey key) throws StartupException {
+        return OidcSettings.isEnabled(config.values())
+                ? Optional.of(new OidcLogin(config.values(), key, clock))
+                : Optional.empty();
     }
 
     /// Sends on channels of its own.

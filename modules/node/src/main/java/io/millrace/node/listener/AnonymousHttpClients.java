@@ -22,4 +22,9 @@ public record AnonymousHttpClients(List<InetAddress> openListeners, boolean hasL
         return (!hasLogins || isPermitted)
                 && openListeners.stream().anyMatch(open -> client.isLoopbackAddress() || !open.isLoopbackAddress());
     }
+
+    /// The same for an HTTP port that has logins of its own.
+    public AnonymousHttpClients withLogins() {
+        return new AnonymousHttpClients(openListeners, true, isPermitted);
+    }
 }

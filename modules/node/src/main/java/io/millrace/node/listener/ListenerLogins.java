@@ -9,6 +9,7 @@ import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.token.JwtVerifier;
 import io.millrace.node.token.PublishedKeys;
+import io.millrace.node.token.UserClaims;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.request.login.TicketVerifier;
 import io.millrace.request.login.TokenVerifier;
@@ -120,7 +121,7 @@ public record ListenerLogins(
         return new JwtVerifier.Rules(
                 required(values, listener, SaslSettings.TOKEN_ISSUER),
                 required(values, listener, SaslSettings.TOKEN_AUDIENCE),
-                tokenSetting(values, listener, SaslSettings.TOKEN_USER_CLAIM),
+                UserClaims.of(values, listener),
                 Duration.ofSeconds(tokenSetting(values, listener, SaslSettings.TOKEN_CLOCK_SKEW)));
     }
 

@@ -22,9 +22,9 @@ public final class JwtVerifier implements TokenVerifier {
     ///
     /// @param issuer    the `iss` claim
     /// @param audiences the `aud` claim must have one of them
-    /// @param userClaim the claim with the name of the user
+    /// @param claims    where the name and the groups of the user are
     /// @param clockSkew by how much the clock of the issuer may differ
-    public record Rules(String issuer, List<String> audiences, String userClaim, Duration clockSkew) {
+    public record Rules(String issuer, List<String> audiences, UserClaims claims, Duration clockSkew) {
 
         public Rules {
             audiences = List.copyOf(audiences);
@@ -107,10 +107,8 @@ public final class JwtVerifier implements TokenVerifier {
         if (nowSeconds >= expiry + skewSeconds) return new Result.Invalid("it has expired");
         if (claims.get("nbf") instanceof Number start && nowSeconds < start.doubleValue() - skewSeconds)
             return new Result.Invalid("it is not valid yet");
-        var user = text(claims, rules.userClaim());
-        if (user.isBlank()) return new Result.Invalid("it has no claim '%s'".formatted(rules.userClaim()));
         long remainingMs = Math.max(1, (long) ((expiry + skewSeconds - nowSeconds) * 1000));
-        return new Result.Valid(user, Duration.ofMillis(remainingMs));
+        return rules.claims().read(claims, Duration.ofMillis(remainingMs));
     }
 
     /// The claim is one text, or a list.

@@ -21,6 +21,7 @@ import io.millrace.net.FrameHandler;
 import io.millrace.net.NetLimits;
 import io.millrace.net.OutboundFrame;
 import io.millrace.node.listener.AnonymousHttpClients;
+import io.millrace.request.ConnectionState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -117,6 +119,7 @@ class HttpSessionsTest implements FrameHandler {
         }
         var login = new String(new SaslAuthenticateRequestData(in, version).authBytes(), UTF_8);
         logins.add(mechanism + " " + login.replace('\0', '|').replace('\u0001', '|'));
+        if (login.contains("groups")) ConnectionState.of(connection).setUserGroups(Set.of("Group:sales"));
         var response = new SaslAuthenticateResponseData();
         if (!login.contains("secret"))
             response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code()).setErrorMessage("wrong password");
@@ -159,6 +162,14 @@ class HttpSessionsTest implements FrameHandler {
         assertEquals(
                 401,
                 assertThrows(Problem.class, () -> open(address, authorization)).status());
+    }
+
+    @Test
+    void aLoginWithGroupsIsRefusedUntilTheUpgradeIsFinished() {
+        assertEquals(
+                503,
+                assertThrows(Problem.class, () -> open("10.0.0.1", "Bearer groups-secret"))
+                        .status());
     }
 
     @Test

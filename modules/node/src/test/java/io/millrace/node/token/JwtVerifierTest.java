@@ -91,7 +91,10 @@ class JwtVerifierTest {
         var keys = new PublishedKeys(file.toUri().toString(), Duration.ofHours(1));
         keys.refresh(new SavedKeys(dir.resolve("saved")));
         rules = new JwtVerifier.Rules(
-                "https://id.example.org", List.of("orders", "invoices"), "sub", Duration.ofSeconds(30));
+                "https://id.example.org",
+                List.of("orders", "invoices"),
+                new UserClaims("sub", "groups"),
+                Duration.ofSeconds(30));
         verifier = new JwtVerifier(rules, keys, CLOCK);
     }
 

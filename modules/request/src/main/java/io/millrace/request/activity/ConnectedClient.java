@@ -2,6 +2,7 @@ package io.millrace.request.activity;
 
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.net.Connection;
+import java.util.Set;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ public final class ConnectedClient {
     private String software = "";
     private String version = "";
     private String clientId = "";
+    private Set<String> userGroups = Set.of();
     private @Nullable KafkaPrincipal principal;
     private @Nullable ClientTable table;
     private @Nullable ClientActivity activity;
@@ -29,7 +31,7 @@ public final class ConnectedClient {
         clientId = id;
         var address = connection.remoteAddress().getAddress();
         var host = address == null ? "" : address.getHostAddress();
-        activity = clients.connect(new ClientIdentity(user.toString(), id, host, software, version), nowNs);
+        activity = clients.connect(new ClientIdentity(user.toString(), id, host, software, version, userGroups), nowNs);
         return activity;
     }
 
@@ -46,6 +48,12 @@ public final class ConnectedClient {
     public void onCommit(long hashOfOffsets, long nowNs) {
         if (activity != null && hashOfOffsets != committedHash) activity.onCommit(nowNs);
         committedHash = hashOfOffsets;
+    }
+
+    /// The client has logged in with these groups.
+    public void setUserGroups(Set<String> groups) {
+        userGroups = groups;
+        disconnect();
     }
 
     /// The client has named its library.

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import java.time.Duration;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// @param name       without a mechanism
 /// @param credential what was checked, if the metadata has it; null for users that are not there
 /// @param lifetime   for how long the proof of the client is valid
-public record LoggedInUser(String name, @Nullable StoredCredential credential, Duration lifetime) {
+/// @param groups     the principals of the groups in the token of an identity provider
+public record LoggedInUser(String name, @Nullable StoredCredential credential, Duration lifetime, Set<String> groups) {
 
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
     LoggedInUser(String name, @Nullable StoredCredential credential) {
         this(name, credential, UNLIMITED);
+    }
+
+    LoggedInUser(String name, @Nullable StoredCredential credential, Duration lifetime) {
+        this(name, credential, lifetime, Set.of());
     }
 
     /// The owner of a token is always a user, such as `User:ann`.

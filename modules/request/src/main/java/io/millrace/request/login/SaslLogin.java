@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
@@ -270,6 +271,11 @@ public final class SaslLogin {
     public KafkaPrincipal principal() {
         if (user == null) throw new IllegalStateException("nobody has logged in");
         return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user.name(), user.hasDelegationToken());
+    }
+
+    /// The groups of the user that is logged in, such as `Group:finance`.
+    public Set<String> userGroups() {
+        return user == null ? Set.of() : user.groups();
     }
 
     /// Why requests of this connection are refused; empty when its user is logged in.

@@ -1,6 +1,7 @@
 package io.millrace.request.login;
 
 import java.time.Duration;
+import java.util.Set;
 
 /// Checks the tokens of clients that log in with OAUTHBEARER.
 @FunctionalInterface
@@ -15,7 +16,14 @@ public interface TokenVerifier {
         /// The token belongs to `user`.
         ///
         /// @param remaining for how long the token is still valid
-        record Valid(String user, Duration remaining) implements Result {}
+        /// @param groups    the principals of the user's groups, such as `Group:finance`
+        record Valid(String user, Duration remaining, Set<String> groups) implements Result {
+
+            /// A token without groups.
+            public Valid(String user, Duration remaining) {
+                this(user, remaining, Set.of());
+            }
+        }
 
         /// @param reason for the log; does not contain the token
         record Invalid(String reason) implements Result {}

@@ -1,7 +1,9 @@
 package io.millrace.http.rest.route;
 
+import com.sun.net.httpserver.HttpExchange;
 import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -66,5 +68,22 @@ public record RestResponse(
         var all = new LinkedHashMap<>(headers);
         all.put(header, value);
         return new RestResponse(status, contentType, all, body, streamed);
+    }
+
+    /// Sets the headers of this response, and the headers that all responses have.
+    public void setHeaders(HttpExchange exchange) {
+        var all = exchange.getResponseHeaders();
+        all.set("Content-Type", contentType);
+        all.set("Cache-Control", "no-store");
+        all.set("X-Content-Type-Options", "nosniff");
+        headers.forEach(all::set);
+    }
+
+    /// Sends the status, the headers that are set, and a body that is not streamed.
+    public void sendBody(HttpExchange exchange) throws IOException {
+        exchange.sendResponseHeaders(status, body.hasRemaining() ? body.remaining() : -1);
+        try (var out = exchange.getResponseBody()) {
+            out.write(body.array(), body.arrayOffset() + body.position(), body.remaining());
+        }
     }
 }

@@ -1,0 +1,36 @@
+package io.millrace.http.sso;
+
+import io.millrace.http.rest.route.Problem;
+import java.net.URI;
+
+/// The steps of a login at an identity provider. The browser keeps all state, so any node can serve any step.
+///
+/// Each step may block. Its [Problem] has status 401 if it is refused, and 503 if the provider fails.
+public interface SingleSignOn {
+
+    /// A login that has begun.
+    ///
+    /// @param url    the login page of the provider
+    /// @param ticket for [#finish]
+    record Attempt(URI url, String ticket) {}
+
+    /// A user who has logged in.
+    ///
+    /// @param token  a bearer token for the HTTP port of any node
+    /// @param ticket for [#renew] and [#logout]
+    record Session(String user, String token, String ticket) {}
+
+    /// Begins a login.
+    Attempt start() throws Problem, InterruptedException;
+
+    /// Completes a login.
+    ///
+    /// @param query with which the provider has sent the browser back, without the `?`
+    Session finish(String ticket, String query) throws Problem, InterruptedException;
+
+    /// Asks the provider whether the user may go on, and with which groups.
+    Session renew(String ticket) throws Problem, InterruptedException;
+
+    /// Ends the renewals of a session. Returns the page that the browser opens next.
+    URI logout(String ticket) throws Problem, InterruptedException;
+}

@@ -1,0 +1,232 @@
+package io.millrace.node.sso;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.config.ConfigValues;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.sso.SingleSignOn;
+import io.millrace.model.Clock;
+import io.millrace.node.startup.StartupException;
+import io.millrace.request.login.SaslLogin;
+import io.millrace.request.login.TokenVerifier;
+import io.millrace.request.login.TokenVerifier.Result.Invalid;
+import io.millrace.request.login.TokenVerifier.Result.Valid;
+import io.millrace.rpc.ClusterKey;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What a real provider does not send. The provider here answers with the documents that a test gives it.
+class OidcLoginTest implements Clock {
+
+    private final Map<String, String> documents = new ConcurrentHashMap<>();
+    private final Map<String, Object> claims = new HashMap<>();
+    private final Map<String, String> settings = new HashMap<>();
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final String issuer = "http://127.0.0.1:" + server.getAddress().getPort();
+    private final OidcLogin login;
+    private final SingleSignOn.Attempt attempt;
+    private final String query;
+    private ECKey key = new ECKeyGenerator(Curve.P_256).generate();
+    private long nowMs = System.currentTimeMillis();
+
+    OidcLoginTest() throws Exception {
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("Content-Type", "application/json");
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody()
+                        .write(documents
+                                .getOrDefault(exchange.getRequestURI().getPath(), "")
+                                .getBytes(UTF_8));
+            }
+        });
+        server.start();
+        describe(issuer, issuer + "/auth");
+        documents.put("/keys", new JWKSet(key).toString());
+        settings.put("http.oidc.issuer", issuer);
+        settings.put("http.oidc.client.id", "console");
+        settings.put("http.oidc.redirect.url", "http://localhost/");
+        settings.put("sasl.oauthbearer.sub.claim.name", "email");
+        settings.put("authorizer.groups.claim", "groups");
+        login = newLogin("a");
+        attempt = login.start();
+        var request = AuthenticationRequest.parse(attempt.url());
+        query = "code=c&state=" + request.getState();
+        claims.putAll(
+                Map.of("iss", issuer, "aud", "console", "sub", "1", "email", "ann@example.org", "groups", "sales"));
+        claims.putAll(Map.of("iat", nowMs / 1000, "exp", nowMs / 1000 + 86_400));
+        claims.put("nonce", request.getNonce().getValue());
+    }
+
+    @AfterEach
+    void stop() {
+        login.close();
+        server.stop(0);
+    }
+
+    @Test
+    void aSessionIsValidInItsClusterForAnHourAtMost() throws Exception {
+        var session = finish(query);
+        try (var sameCluster = newLogin("a");
+                var otherCluster = newLogin("b")) {
+            assertEquals(
+                    new Valid("ann@example.org", Duration.ofHours(1), Set.of("Group:sales")),
+                    verify(sameCluster, session.token()));
+            assertInstanceOf(Invalid.class, verify(otherCluster, session.token()));
+        }
+        nowMs += Duration.ofHours(1).toMillis();
+        assertInstanceOf(Invalid.class, verify(login, session.token()));
+    }
+
+    @Test
+    void ticketsAndTruncatedTokensAreNoSessionTokens() throws Exception {
+        var session = finish(query);
+        assertInstanceOf(Invalid.class, verify(login, attempt.ticket()));
+        assertInstanceOf(Invalid.class, verify(login, session.ticket()));
+        for (int end = 0; end < session.token().length(); end++)
+            assertInstanceOf(Invalid.class, verify(login, session.token().substring(0, end)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "iss, other, issuer",
+        "aud, other, audience",
+        "nonce, other, nonce",
+        "email, '', no claim",
+        "email_verified, false, not verified"
+    })
+    void aWrongClaimIsRefused(String claim, String value, String reason) {
+        claims.put(claim, value);
+        assertProblem(401, reason, () -> finish(query));
+    }
+
+    @Test
+    void anExpiredIdTokenIsRefused() {
+        claims.put("exp", nowMs / 1000 - 60);
+        assertProblem(401, "Expired", () -> finish(query));
+    }
+
+    @Test
+    void anIdTokenNeedsTheSignatureOfTheProvider() throws Exception {
+        key = new ECKeyGenerator(Curve.P_256).generate();
+        assertProblem(401, "signature", () -> finish(query));
+        offer(new PlainJWT(JWTClaimsSet.parse(claims)));
+        assertProblem(401, "Signed", () -> login.finish(attempt.ticket(), query));
+    }
+
+    @Test
+    void theResponseMustBelongToTheAttempt() {
+        assertProblem(401, "another login", () -> finish("code=c&state=other"));
+        assertProblem(401, "another identity provider", () -> finish(query + "&iss=other"));
+        assertProblem(401, "access_denied", () -> finish(query + "&error=access_denied"));
+        for (var malformed : List.of("", "%zz=%", "response=x", "state=&code=", query.replace("code=c", "")))
+            assertProblem(401, "response", () -> finish(malformed));
+        nowMs += Duration.ofMinutes(15).toMillis();
+        assertProblem(401, "too long", () -> finish(query));
+    }
+
+    @Test
+    void aRenewalCannotChangeTheUser() throws Exception {
+        var session = finish(query);
+        claims.put("sub", "2");
+        offerSigned();
+        assertProblem(401, "another user", () -> login.renew(session.ticket()));
+    }
+
+    @Test
+    void aBrokenProviderIsNamedAsTheCause() {
+        describe(issuer + "/", issuer + "/auth");
+        assertProblem(503, "but http.oidc.issuer is", login::start);
+        describe(issuer, "ftp://localhost/");
+        assertProblem(503, "not an https URL", login::start);
+        describe(issuer, issuer + "/" + "a".repeat(1 << 20));
+        assertProblem(503, "exceeds", login::start);
+        documents.clear();
+        assertProblem(503, "is invalid", login::start);
+    }
+
+    @Test
+    void aMissingSettingIsNamed() {
+        settings.remove("http.oidc.client.id");
+        assertEquals(
+                "single sign-on needs the setting http.oidc.client.id",
+                assertThrows(StartupException.class, () -> newLogin("a")).getMessage());
+    }
+
+    private OidcLogin newLogin(String keyDigit) throws StartupException {
+        return new OidcLogin(ConfigValues.of(settings), ClusterKey.parse(keyDigit.repeat(64)), this);
+    }
+
+    private void describe(String name, String loginPage) {
+        documents.put("/.well-known/openid-configuration", """
+                {"issuer": "%s", "authorization_endpoint": "%s", "token_endpoint": "%s/token",
+                 "jwks_uri": "%3$s/keys", "subject_types_supported": ["public"]}""".formatted(name, loginPage, issuer));
+    }
+
+    private SingleSignOn.Session finish(String response) throws Exception {
+        offerSigned();
+        return login.finish(attempt.ticket(), response);
+    }
+
+    private void offerSigned() throws Exception {
+        var token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), JWTClaimsSet.parse(claims));
+        token.sign(new ECDSASigner(key));
+        offer(token);
+    }
+
+    private void offer(JWT idToken) {
+        documents.put("/token", """
+                {"token_type": "Bearer", "access_token": "a", "refresh_token": "r", "id_token": "%s"}
+                """.formatted(idToken.serialize()));
+    }
+
+    private static TokenVerifier.Result verify(OidcLogin node, String token) {
+        return node.addTo(new SaslLogin.Settings(Map.of(), Map.of(), TokenVerifier.NONE))
+                .tokens()
+                .verify(token);
+    }
+
+    private static void assertProblem(int status, String reason, Executable step) {
+        var problem = assertThrows(Problem.class, step);
+        assertTrue(String.valueOf(problem.getMessage()).contains(reason), problem.getMessage());
+        assertEquals(status, problem.status());
+    }
+
+    @Override
+    public long wallMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long monotonicNs() {
+        return 0;
+    }
+}

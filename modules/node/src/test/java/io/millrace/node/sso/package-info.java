@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.node.sso;
+
+import org.jspecify.annotations.NullMarked;

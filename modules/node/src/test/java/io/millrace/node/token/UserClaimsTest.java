@@ -1,0 +1,37 @@
+package io.millrace.node.token;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.millrace.request.login.TokenVerifier;
+import java.text.ParseException;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UserClaimsTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            groups          | "groups": ["b", "a"]               | [Group:a, Group:b]
+            groups          | "groups": "a, b"                   | [Group:a, b]
+            groups          | "groups": ["User:admin"]           | [Group:User:admin]
+            groups          | "roles": ["a"]                     | []
+            ''              | "groups": [1]                      | []
+            realm.roles     | "realm": {"roles": ["a"]}          | [Group:a]
+            urn:example.org | "urn:example.org": ["a"]           | [Group:a]
+            groups          | "groups": ["a", null]              | invalid
+            groups          | "groups": {"a": true}              | invalid
+            groups          | "_claim_names": {"groups": "src1"} | invalid
+            """)
+    void groupsAreReadCompletelyOrTheTokenIsInvalid(String claim, String member, String expected)
+            throws ParseException {
+        var claims = JSONObjectUtils.parse("{\"sub\": \"ann\", " + member + "}");
+        var result = new UserClaims("sub", claim).read(claims, Duration.ofMinutes(1));
+        assertEquals(
+                expected,
+                result instanceof TokenVerifier.Result.Valid valid
+                        ? valid.groups().toString()
+                        : "invalid");
+    }
+}
