@@ -88,6 +88,7 @@ class MainTest {
                 "node drain",
                 "node replace",
                 "node remove",
+                "node locate",
                 "node pre-stop",
                 "dev",
                 "config list",
@@ -375,5 +376,14 @@ class MainTest {
         };
         var context = CommandContext.of(InputStream.nullInputStream(), out, OutputStream.nullOutputStream(), Map.of());
         return Main.run(context, "--help");
+    }
+
+    @Test
+    void theDefaultCommandConfigIsNotUsedForAnotherCluster() {
+        var environment = Map.of("MILLRACE_COMMAND_CONFIG", "missing.properties");
+        var own = CliRun.of(environment, new byte[0], "topic", "list");
+        assertTrue(own.err().contains("missing.properties"), own.err());
+        var other = CliRun.of(environment, new byte[0], "topic", "list", "--bootstrap", "a:b");
+        assertTrue(other.err().contains("is not HOST:PORT"), other.err());
     }
 }

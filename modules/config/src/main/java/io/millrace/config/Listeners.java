@@ -84,7 +84,15 @@ public record Listeners(List<ListenerSpec> specs, List<Advertised> advertised) {
     /// @throws IllegalArgumentException when `http.listen` is neither an address nor `off`; the message has no
     ///                                  subject
     public static Optional<HostPort> httpAddress(ConfigValues values) {
-        var text = values.get(ServerSettings.HTTP_LISTEN);
+        return addressUnlessOff(values.get(ServerSettings.HTTP_LISTEN));
+    }
+
+    /// As [#httpAddress], for `monitoring.listen`.
+    public static Optional<HostPort> monitoringAddress(ConfigValues values) {
+        return addressUnlessOff(values.get(ServerSettings.MONITORING_LISTEN));
+    }
+
+    private static Optional<HostPort> addressUnlessOff(String text) {
         return text.equals("off") ? Optional.empty() : Optional.of(HostPort.parse(text));
     }
 
@@ -135,6 +143,7 @@ public record Listeners(List<ListenerSpec> specs, List<Advertised> advertised) {
             specs.forEach(listener -> requireCertificate(listener, values));
             if (!values.get(ServerSettings.INSECURE_OK)) specs.forEach(listener -> rejectExposed(listener, values));
             readHttp(values);
+            readMonitoring(values);
             if (problems.isEmpty()) readCluster(values);
         }
 
@@ -264,6 +273,15 @@ public record Listeners(List<ListenerSpec> specs, List<Advertised> advertised) {
                 addProblem(
                         ServerSettings.HTTP_LISTEN,
                         "'%s' %s".formatted(values.get(ServerSettings.HTTP_LISTEN), e.getMessage()));
+            }
+        }
+
+        private void readMonitoring(ConfigValues values) {
+            try {
+                var _ = monitoringAddress(values);
+            } catch (IllegalArgumentException e) {
+                var key = ServerSettings.MONITORING_LISTEN;
+                addProblem(key, "'%s' %s".formatted(values.get(key), e.getMessage()));
             }
         }
 

@@ -83,6 +83,11 @@ public final class ServerSettings {
                     + " free port. With listener.name.http.ssl.keystore.location, it uses HTTPS.");
 
     /// Not a Kafka setting.
+    public static final ConfigKey<String> MONITORING_LISTEN = ConfigKey.ofString("monitoring.listen", "off")
+            .doc("A second address that serves only health checks and metrics, without TLS or logins: HOST:PORT, or"
+                    + " 'off'. The metrics have the names of topics and groups.");
+
+    /// Not a Kafka setting.
     public static final ConfigKey<Boolean> HTTP_INSECURE_OK = ConfigKey.ofBoolean("http.insecure.ok", false)
             .doc("Whether other machines may reach http.listen without TLS or client certificates. Everybody there can "
                     + "read the metrics. Messages still need a login if Kafka clients do, but without TLS the password "
@@ -370,6 +375,7 @@ public final class ServerSettings {
                             HTTP_LISTEN,
                             HTTP_INSECURE_OK,
                             HTTP_ANONYMOUS_OK,
+                            MONITORING_LISTEN,
                             CLUSTER_LISTEN,
                             CLUSTER_ADVERTISE,
                             NETWORK_THREADS,

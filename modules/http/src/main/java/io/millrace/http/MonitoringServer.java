@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,11 @@ public final class MonitoringServer implements AutoCloseable {
 
         /health/live           200 while the process works
         /health/ready          200 when it can serve clients, else 503 with the parts it waits for
+        /health/caught-up      200 when its replicas have also caught up since its start
         /metrics               for Prometheus, as text or OpenMetrics
+        """;
+
+    private static final String API_INDEX = """
         /api/v1/openapi.json   the paths of the REST API
         /subjects              the schema registry, with the paths of Confluent's; also below /registry
 
@@ -66,18 +69,25 @@ public final class MonitoringServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore requestPermits = new Semaphore(MAX_CONCURRENT_REQUESTS);
     private final Map<String, HttpResource> pages = new LinkedHashMap<>();
-    private final ConsoleFiles console = new ConsoleFiles();
 
-    private MonitoringServer(HttpListener listener, PrometheusMetrics metrics, Supplier<Readiness> readiness) {
+    /// Null if this server has only health checks and metrics.
+    private final @Nullable ConsoleFiles console;
+
+    private MonitoringServer(
+            HttpListener listener, PrometheusMetrics metrics, HealthChecks health, @Nullable ConsoleFiles console) {
         this.listener = listener;
-        var index = HttpResource.Response.of(200, "text/plain; charset=utf-8", INDEX);
-        pages.put("/", request -> ConsoleFiles.isWanted(request) ? console.page(request) : index);
+        this.console = console;
+        var index =
+                HttpResource.Response.of(200, "text/plain; charset=utf-8", console == null ? INDEX : INDEX + API_INDEX);
+        pages.put("/", request -> console != null && ConsoleFiles.isWanted(request) ? console.page(request) : index);
         pages.put("/health/live", _ -> HttpResource.Response.json(200, "{\"live\":true}"));
-        pages.put("/health/ready", _ -> {
-            var current = readiness.get();
-            return HttpResource.Response.json(current.isReady() ? 200 : 503, current.json());
-        });
+        pages.put("/health/ready", _ -> toResponse(health.ready()));
+        pages.put("/health/caught-up", _ -> toResponse(health.caughtUp()));
         pages.put("/metrics", new MetricsPage(metrics));
+    }
+
+    private static HttpResource.Response toResponse(Readiness readiness) {
+        return HttpResource.Response.json(readiness.isReady() ? 200 : 503, readiness.json());
     }
 
     /// Starts a server.
@@ -86,35 +96,53 @@ public final class MonitoringServer implements AutoCloseable {
     /// @param port      0 for any free port, see [#address]
     /// @param tls       see [HttpListener#bind]
     /// @param metrics   the content of `/metrics`
-    /// @param readiness called for every request to `/health/ready`, on the thread of that request
     /// @throws IOException when the address cannot be bound; the message says why, and what to do
     public static MonitoringServer open(
             String host,
             int port,
             @Nullable Function<InetSocketAddress, SSLEngine> tls,
             PrometheusMetrics metrics,
-            Supplier<Readiness> readiness)
+            HealthChecks health)
+            throws IOException {
+        var server =
+                new MonitoringServer(bind(host, port, tls, "--http HOST:PORT"), metrics, health, new ConsoleFiles());
+        server.start();
+        server.threads.execute(metrics.history());
+        return server;
+    }
+
+    /// As [#open], but with health checks and metrics only. No page takes a password, so there is no TLS.
+    public static MonitoringServer openWithoutApis(
+            String host, int port, PrometheusMetrics metrics, HealthChecks health) throws IOException {
+        var server = new MonitoringServer(bind(host, port, null, "monitoring.listen"), metrics, health, null);
+        server.start();
+        return server;
+    }
+
+    /// @param option with which the user chooses the address
+    private static HttpListener bind(
+            String host, int port, @Nullable Function<InetSocketAddress, SSLEngine> tls, String option)
             throws IOException {
         var address = host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
         if (address.isUnresolved())
             throw new IOException("cannot serve HTTP on %s: there is no such host".formatted(host));
-        HttpListener listener;
         try {
-            listener = HttpListener.bind(address, tls, CONNECTIONS_FOR_PAGES);
+            return HttpListener.bind(address, tls, CONNECTIONS_FOR_PAGES);
         } catch (BindException e) {
             throw new IOException(
-                    ("cannot serve HTTP on %s:%d: %s; is another program listening there? "
-                                    + "Choose another address with --http HOST:PORT")
-                            .formatted(host, port, e.getMessage()),
+                    "cannot serve HTTP on %s:%d: %s; is another program listening there? Choose another address with %s"
+                            .formatted(host, port, e.getMessage(), option),
                     e);
         }
-        var monitoring = new MonitoringServer(listener, metrics, readiness);
-        listener.handle("/", monitoring::handle);
+    }
+
+    private void start() {
+        listener.handle("/", this::handle);
         listener.start();
-        monitoring.threads.execute(metrics.history());
-        var boundAddress = monitoring.address();
-        LOG.info("health checks and metrics are served on {}:{}", boundAddress.getHostString(), boundAddress.getPort());
-        return monitoring;
+        LOG.info(
+                "health checks and metrics are served on {}:{}",
+                address().getHostString(),
+                address().getPort());
     }
 
     /// Serves the REST API, too.
@@ -170,7 +198,9 @@ public final class MonitoringServer implements AutoCloseable {
                     403,
                     "a browser must use the address of this node, as "
                             + BrowserRequests.exampleAddress(exchange.getRequestHeaders()));
-        if (page == null && path != null) page = console.file(path);
+        if (page == null && console == null)
+            return HttpResource.Response.error(404, "this port has only health checks and metrics; / lists the pages");
+        if (page == null && path != null && console != null) page = console.file(path);
         if (page == null && path != null && path.startsWith(RouteTable.PATH))
             return HttpResource.Response.of(503, "application/problem+json", STARTING);
         if (page == null && path != null && SchemaApi.hasPath(path))

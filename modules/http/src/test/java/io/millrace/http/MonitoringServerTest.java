@@ -62,6 +62,18 @@ class MonitoringServerTest {
     }
 
     @Test
+    void theMonitoringPortHasNeitherApisNorTheConsole() throws Exception {
+        server.close();
+        server = MonitoringServer.openWithoutApis("127.0.0.1", 0, metrics, () -> Readiness.READY);
+        for (var path : List.of("/health/caught-up", "/metrics"))
+            assertEquals(200, get(path).statusCode(), path);
+        for (var path : List.of("/api/v1/topics", "/subjects"))
+            assertEquals(404, get(path).statusCode(), path);
+        var index = client.send(request("/").header("Accept", "text/html").build(), BodyHandlers.ofString());
+        assertEquals("text/plain; charset=utf-8", header(index, "Content-Type"));
+    }
+
+    @Test
     void livenessDoesNotDependOnReadiness() throws Exception {
         readiness = () -> new Readiness(List.of("metadata"), LogDirStatus.WRITABLE);
         assertEquals("{\"live\":true}\n", get("/health/live").body());

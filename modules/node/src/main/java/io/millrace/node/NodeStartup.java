@@ -186,7 +186,11 @@ final class NodeStartup {
             throws StartupException, InterruptedException {
         var resolvedListeners = KafkaListeners.resolve(initialConfig, clock);
         ClientState.METRIC_SERIES.exportUsage(metrics, metrics::fullestFamilyPercent);
-        var monitoring = resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
+        MonitoringServerStartup.openWithoutApis(initialConfig, metrics, progress)
+                .ifPresent(resources::push);
+        MonitoringServerStartup monitoring = MonitoringServerStartup.needsOwnCertificate(initialConfig)
+                ? null
+                : resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
         ClusterFiles.repair(initialConfig.dataDir(), joinOptions);
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
@@ -206,6 +210,7 @@ final class NodeStartup {
                 ? Optional.of(OwnCertificate.issue(config, credentials.keyFile().key(), clock))
                 : Optional.<OwnCertificate>empty();
         var listeners = resolvedListeners.loadOwnCertificate(config);
+        if (monitoring == null) monitoring = resources.push(MonitoringServerStartup.open(config, metrics, progress));
         var files = new NodeFiles(config, identity, disk);
         var logDirectories = resources.push(files.openLogDirectories(clock, metrics));
         CodecLibraries.prepare(config.dataDir());
@@ -438,6 +443,7 @@ final class NodeStartup {
         resources.push(member.registration()::shutDownControlled);
         resources.push(restApi);
         resources.push(http.queueGauges(listeners, partitions.context().metrics()));
+        progress.setMetadata(config.nodeId(), quorum::image);
         progress.startStage("partitions");
         broker.onPartitionsOpen(partitions.context(), quorum, () -> {
             progress.complete();

@@ -6,5 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "cert",
         description = "Issue and renew certificates for TLS, on the machine of a node.",
-        subcommands = {CertificateIssue.class, CertificateRenew.class})
+        subcommands = {CertificateIssue.class, CertificateRenew.class, CertificateCa.class})
 public final class CertificateCommands {}

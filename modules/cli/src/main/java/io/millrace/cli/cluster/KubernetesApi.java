@@ -16,8 +16,11 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -104,33 +107,73 @@ final class KubernetesApi implements AutoCloseable {
     ///
     /// @throws CommandException when the API refuses the request, or cannot be reached for some time
     Optional<Ordinals> ordinals(String statefulSet) throws CommandException, InterruptedException {
-        var response = getUntilAnswered(statefulSet);
-        var tree = parse(response.body());
-        if (response.statusCode() == 404) return Optional.empty();
-        if (response.statusCode() != 200)
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "the Kubernetes API does not say how many pods there are: %s"
-                            .formatted(
-                                    tree.get("message") instanceof String message
-                                            ? message
-                                            : "status " + response.statusCode()),
-                    response.statusCode() == 403 ? "the service account needs permission to get statefulsets" : null);
-        if (!(tree.get("spec") instanceof Map<?, ?> spec && spec.get("replicas") instanceof Long replicas))
+        var found = find(
+                "/apis/apps/v1/namespaces/%s/statefulsets/%s".formatted(namespace(), statefulSet), "get statefulsets");
+        if (found.isEmpty()) return Optional.empty();
+        var tree = found.get();
+        if (!(tree.at("spec", "replicas") instanceof Long replicas))
             throw new CommandException(
                     ExitCode.FAILED, "the response of the Kubernetes API has no spec.replicas", null);
-        long first = spec.get("ordinals") instanceof Map<?, ?> ordinals && ordinals.get("start") instanceof Long start
-                ? start
-                : 0;
+        long first = tree.at("spec", "ordinals", "start") instanceof Long start ? start : 0;
         return Optional.of(new Ordinals(first, first + replicas));
     }
 
-    private HttpResponse<byte[]> getUntilAnswered(String statefulSet) throws CommandException, InterruptedException {
+    /// The names of Millrace's pods that began to terminate before `pod`, and still exist. All pods find the same
+    /// order. A `pod` that is not terminating comes last.
+    List<String> terminatingBefore(String pod) throws CommandException, InterruptedException {
+        var path =
+                "/api/v1/namespaces/%s/pods?labelSelector=app.kubernetes.io/part-of%%3Dmillrace".formatted(namespace());
+        Function<KubernetesObject, String> name = item -> item.text("metadata", "name");
+        Function<KubernetesObject, String> deadline = item -> item.text("metadata", "deletionTimestamp");
+        return find(path, "list pods").stream()
+                .flatMap(pods -> pods.list("items").stream())
+                .filter(item -> !deadline.apply(item).isEmpty())
+                .sorted(Comparator.comparing(deadline).thenComparing(name))
+                .map(name)
+                .takeWhile(other -> !other.equals(pod))
+                .toList();
+    }
+
+    /// A Service in the namespace of this pod; empty if it does not exist.
+    Optional<KubernetesObject> service(String name) throws CommandException, InterruptedException {
+        return find("/api/v1/namespaces/%s/services/%s".formatted(namespace(), name), "get services");
+    }
+
+    /// A machine, which Kubernetes calls a node.
+    KubernetesObject machine(String name) throws CommandException, InterruptedException {
+        return find("/api/v1/nodes/" + name, "get nodes")
+                .orElseThrow(
+                        () -> CommandException.notFound("Kubernetes has no node " + name, "see: kubectl get nodes"));
+    }
+
+    /// @param action the verb and the resource, as a Role names them
+    private Optional<KubernetesObject> find(String path, String action) throws CommandException, InterruptedException {
+        var response = getUntilAnswered(path);
+        if (response.statusCode() == 404) return Optional.empty();
+        var body = new KubernetesObject(parse(response.body()));
+        if (response.statusCode() == 200) return Optional.of(body);
+        var reason = body.at("message") instanceof String message ? message : "status " + response.statusCode();
+        throw new CommandException(
+                ExitCode.FAILED,
+                "cannot %s from the Kubernetes API: %s".formatted(action, reason),
+                response.statusCode() == 403 ? "the service account needs permission to " + action : null);
+    }
+
+    private String namespace() throws CommandException {
+        var file = serviceAccount.resolve("namespace");
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException e) {
+            throw ErrorExplanation.ofFile(e, file);
+        }
+    }
+
+    private HttpResponse<byte[]> getUntilAnswered(String path) throws CommandException, InterruptedException {
         long startNs = System.nanoTime();
         while (true) {
             boolean isLast = System.nanoTime() - startNs >= retryTime.toNanos();
             try {
-                var response = get(statefulSet);
+                var response = get(path);
                 boolean mayPass = response.statusCode() == 429 || response.statusCode() >= 500;
                 if (!mayPass || isLast) return response;
             } catch (IOException e) {
@@ -146,11 +189,9 @@ final class KubernetesApi implements AutoCloseable {
     }
 
     /// Reads the token each time, because Kubernetes replaces it.
-    private HttpResponse<byte[]> get(String statefulSet) throws IOException, InterruptedException {
-        var namespace = Files.readString(serviceAccount.resolve("namespace")).strip();
+    private HttpResponse<byte[]> get(String path) throws IOException, InterruptedException {
         var token = Files.readString(serviceAccount.resolve("token")).strip();
-        var request = HttpRequest.newBuilder(
-                        url.resolve("/apis/apps/v1/namespaces/%s/statefulsets/%s".formatted(namespace, statefulSet)))
+        var request = HttpRequest.newBuilder(url.resolve(path))
                 .timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + token)
                 .header("Accept", "application/json")

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             NodeDrain.class,
             NodeReplace.class,
             NodeRemove.class,
+            NodeLocate.class,
             NodePreStop.class
         })
 public final class NodeCommands {}

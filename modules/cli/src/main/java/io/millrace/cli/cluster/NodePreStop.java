@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Asks the Kubernetes API how many pods the StatefulSet has. If this one is left over, other nodes get its",
             "replicas first, as with node remove. Where all of them have a copy already, there is one copy less.",
             "Otherwise nothing is to be done: a node hands its partitions over when it stops.",
-            "The service account of the pod needs permission to get the StatefulSet.",
+            "The service account of the pod needs permission to get the StatefulSet; with --wait, to list pods.",
             "JSON: {\"pod\",\"removed\"}"
         })
 final class NodePreStop extends AdminCommand {
@@ -43,6 +43,9 @@ final class NodePreStop extends AdminCommand {
 
     @Option(names = "--pod", paramLabel = "NAME", description = "The name of the pod. Default: HOSTNAME.")
     private @Nullable String podOption;
+
+    @Option(names = "--wait", description = "If the node stays, wait until it can stop without interrupting writes.")
+    private boolean waits;
 
     /// A pod of a StatefulSet, as in `millrace-2`.
     private record Pod(String statefulSet, long ordinal) {
@@ -67,11 +70,29 @@ final class NodePreStop extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var reason = reasonToStay();
-        if (reason.isEmpty()) removeNode();
-        else if (json) print(Json.object("pod", podName(), "removed", null));
+        String reason;
+        boolean isRemoved = false;
+        try {
+            reason = reasonToStay();
+            if (reason.isEmpty()) {
+                removeNode();
+                isRemoved = true;
+                return ExitCode.OK;
+            }
+        } finally {
+            // Kubernetes also stops the pod if this hook fails
+            if (waits && !isRemoved) awaitSafeStop();
+        }
+        if (json) print(Json.object("pod", podName(), "removed", null));
         else out().println("the node stays in the cluster: " + reason);
         return ExitCode.OK;
+    }
+
+    private void awaitSafeStop() throws Exception {
+        try (var api = KubernetesApi.ofPod(context().environment())) {
+            new SafeStop(this, api, NodeDataDir.read(data))
+                    .await(Pod.parse(podName()).statefulSet(), podName());
+        }
     }
 
     /// Why the node may come back; empty if its pod will not.

@@ -68,8 +68,7 @@ record RestartReadiness(
 
     /// Voters report their progress with the next heartbeats. While the metadata keeps changing they always seem to
     /// be behind, so they get a moment to reach the high watermark of `quorum`.
-    private static List<Integer> lateVoters(RequestSender kafka, PartitionData quorum, List<Integer> down)
-            throws Exception {
+    static List<Integer> lateVoters(RequestSender kafka, PartitionData quorum, List<Integer> down) throws Exception {
         long highWatermark = quorum.highWatermark();
         var behind = votersBefore(highWatermark, quorum);
         if (behind.isEmpty() || !down.isEmpty()) return behind;

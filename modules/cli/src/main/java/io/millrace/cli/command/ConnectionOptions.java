@@ -142,7 +142,7 @@ public final class ConnectionOptions {
         properties.put("socket.connection.setup.timeout.ms", Math.min(10_000, timeoutMs));
         properties.put("metric.reporters", "");
         properties.put("enable.metrics.push", "false");
-        properties.putAll(readCommandConfig());
+        properties.putAll(readCommandConfig(context));
 
         var addresses = parseAddresses(bootstrapAddresses(context));
         properties.put("bootstrap.servers", String.join(",", addresses));
@@ -218,7 +218,10 @@ public final class ConnectionOptions {
                         + "--bootstrap HOST:PORT,..., or MILLRACE_BOOTSTRAP for all commands)";
     }
 
-    private Map<String, String> readCommandConfig() throws CommandException {
+    /// `--bootstrap` may name another cluster, which must not get the password from the default file.
+    private Map<String, String> readCommandConfig(CommandContext context) throws CommandException {
+        var defaultFile = context.environment().getOrDefault("MILLRACE_COMMAND_CONFIG", "");
+        if (commandConfig == null && bootstrap == null && !defaultFile.isEmpty()) commandConfig = Path.of(defaultFile);
         if (commandConfig == null) return Map.of();
         var properties = ClientSettingsFile.read(commandConfig);
         configuredBootstrap = properties.get("bootstrap.servers");

@@ -139,6 +139,20 @@ class KubernetesApiTest {
     }
 
     @Test
+    void terminatingPodsAreOrderedByTimeAndThenByName() throws Exception {
+        responses.add(new Response(200, """
+                {"items":[{"metadata":{"name":"m-0"}},
+                  {"metadata":{"name":"m-2","deletionTimestamp":"2026-01-01T10:00:05Z"}},
+                  {"metadata":{"name":"m-1","deletionTimestamp":"2026-01-01T10:00:05Z"}},
+                  {"metadata":{"name":"m-3","deletionTimestamp":"2026-01-01T10:00:04Z"}}]}"""));
+        try (var api = open(Duration.ZERO)) {
+            assertEquals(List.of(), api.terminatingBefore("m-3"));
+            assertEquals(List.of("m-3", "m-1"), api.terminatingBefore("m-2"));
+            assertEquals(List.of("m-3", "m-1", "m-2"), api.terminatingBefore("m-0"));
+        }
+    }
+
+    @Test
     void outsideOfAPodThereIsNoApi() {
         var failure =
                 assertThrows(CommandException.class, () -> KubernetesApi.open(Map.of(), serviceAccount, Duration.ZERO));
@@ -150,10 +164,14 @@ class KubernetesApiTest {
     }
 
     private Optional<KubernetesApi.Ordinals> ordinals(Duration retryTime) throws Exception {
-        var port = Integer.toString(server.getAddress().getPort());
-        var environment = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port);
-        try (var api = KubernetesApi.open(environment, serviceAccount, retryTime)) {
+        try (var api = open(retryTime)) {
             return api.ordinals("millrace");
         }
+    }
+
+    private KubernetesApi open(Duration retryTime) throws CommandException {
+        var port = Integer.toString(server.getAddress().getPort());
+        var environment = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port);
+        return KubernetesApi.open(environment, serviceAccount, retryTime);
     }
 }

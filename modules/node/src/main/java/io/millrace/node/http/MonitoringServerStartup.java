@@ -1,6 +1,7 @@
 package io.millrace.node.http;
 
 import io.millrace.config.HostPort;
+import io.millrace.config.Listeners;
 import io.millrace.config.TelemetrySettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.http.MonitoringServer;
@@ -14,6 +15,7 @@ import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.StartupProgress;
 import io.millrace.node.tls.ListenerTls;
+import io.millrace.node.tls.OwnCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -54,6 +56,25 @@ public final class MonitoringServerStartup implements AutoCloseable {
                 () -> Optional.of(open(address.get(), tls, metrics, progress)),
                 task -> Thread.ofPlatform().name("monitoring-startup").daemon().start(task));
         return new MonitoringServerStartup(server, tls);
+    }
+
+    /// Whether the server can only be opened after the node has issued its certificate.
+    public static boolean needsOwnCertificate(NodeConfig config) {
+        return TlsSettings.isHttpEncrypted(config.values())
+                && OwnCertificate.isUsedBy(TlsSettings.HTTP, config.values(), config.dataDir());
+    }
+
+    /// Opens the server of `monitoring.listen`; empty if it is off.
+    public static Optional<MonitoringServer> openWithoutApis(
+            NodeConfig config, PrometheusMetrics metrics, StartupProgress progress) throws StartupException {
+        var address = Listeners.monitoringAddress(config.values());
+        if (address.isEmpty()) return Optional.empty();
+        try {
+            return Optional.of(MonitoringServer.openWithoutApis(
+                    address.get().host(), address.get().port(), metrics, progress));
+        } catch (IOException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /// Starts to send the metrics to a collector; empty if the settings name none.

@@ -1,19 +1,25 @@
 package io.millrace.node.startup;
 
+import io.millrace.http.HealthChecks;
 import io.millrace.http.Readiness;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.LogDirStatus;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Tracks the stages of the startup and the status of the log directory, for the readiness check of the
+/// Tracks the stages of the startup and the status of the log directory, for the health checks of the
 /// [io.millrace.http.MonitoringServer].
-public final class StartupProgress implements Supplier<Readiness> {
+public final class StartupProgress implements HealthChecks {
 
     /// In their order. The names are part of the response of `/health/ready`.
     private static final List<String> STAGES = List.of("folder", "metadata", "listeners", "partitions");
 
     private volatile List<String> waiting = STAGES;
     private volatile Supplier<LogDirStatus> logDir = () -> LogDirStatus.WRITABLE;
+
+    /// Set by the main thread; the thread of a health check clears it once the replicas have caught up.
+    private volatile LongSupplier laggingReplicas = () -> 0;
 
     /// Sets the current stage; the stages before it are complete.
     public void startStage(String stage) {
@@ -29,8 +35,34 @@ public final class StartupProgress implements Supplier<Readiness> {
         logDir = status;
     }
 
+    /// This node is registered.
+    public void setMetadata(int nodeId, Supplier<ClusterImage> image) {
+        laggingReplicas = () -> countLaggingReplicas(nodeId, image.get());
+    }
+
     @Override
-    public Readiness get() {
+    public Readiness ready() {
         return new Readiness(waiting, logDir.get());
+    }
+
+    /// Replicas that fall behind later do not count: under load, a load balancer could lose all nodes at once. A
+    /// node with a full disk cannot catch up, but serves readers.
+    @Override
+    public Readiness caughtUp() {
+        var ready = ready();
+        if (!ready.isReady() || !ready.logDir().isWritable()) return ready;
+        long lagging = laggingReplicas.getAsLong();
+        if (lagging > 0) return new Readiness(List.of("replicas out of sync: " + lagging), ready.logDir());
+        laggingReplicas = () -> 0;
+        return ready;
+    }
+
+    /// Without a leader there is nothing to catch up with. No write depends on a replica that a move adds.
+    private static long countLaggingReplicas(int nodeId, ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(state -> state.hasLeader() && state.original().contains(nodeId))
+                .filter(state -> !state.inSync().contains(nodeId))
+                .count();
     }
 }
