@@ -1,32 +1,261 @@
-# A cluster of three nodes on Kubernetes 1.27 or newer. docs/operating.md describes how to use and to scale it.
+# A cluster of three nodes on Kubernetes 1.27 or newer. docs/kubernetes.md describes how to use and to scale it.
+# generate.sh makes this file from the Helm chart.
 #
 #   kubectl create secret generic millrace --from-literal=token="$(openssl rand -hex 32)"
 #   kubectl apply -f millrace.yaml
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: millrace
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {app.kubernetes.io/name: millrace}}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: millrace
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: millrace
-  labels: {app.kubernetes.io/name: millrace}
+  name: millrace-settings
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
 data:
   millrace.properties: |
-    # Clients log in over TLS. Only the Kafka clients inside of the pod need no login.
-    listeners=SASL_SSL://:9092,PLAINTEXT://127.0.0.1:9094
-    sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN
-    super.users=User:admin
-    # the node issues this certificate to itself
-    ssl.keystore.type=PEM
-    ssl.keystore.location=/var/lib/millrace/data/server.pem
+    # Your settings; docs/configuration.md lists them.
+  defaults.properties: |
     log.dirs=/var/lib/millrace/data
-    # health checks and metrics; everything else needs a login here, also inside of the pod
+    listener.security.protocol.map=SASL_SSL:SASL_SSL,EXTERNAL:SASL_SSL,PLAINTEXT:PLAINTEXT
+    sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN
+    ssl.keystore.type=PEM
     http.listen=:9644
+    # HTTP clients log in with a password or a token, and need no certificate.
     http.insecure.ok=true
+    monitoring.listen=:9645
+  login.sh: |
+    # Sourced by the other scripts. Commands in pods log in as a super user whose password is derived from the token.
+    operator=millrace-operator
+    password=$(printf '%s:%s' "$operator" "$MILLRACE_TOKEN" | sha256sum | cut -c1-64)
+    login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
+
+    # write_secret FILE: replaces the file with standard input
+    write_secret() {
+      (umask 077 && cat >"$1.new")
+      mv "$1.new" "$1"
+    }
+
+    # write_command_config HOST CA_FILE
+    write_command_config() {
+      write_secret "$MILLRACE_COMMAND_CONFIG" <<END
+    bootstrap.servers=$1:9092
+    security.protocol=SASL_SSL
+    sasl.mechanism=PLAIN
+    sasl.jaas.config=$login_module username="$operator" password="$password";
+    ssl.truststore.type=PEM
+    ssl.truststore.location=$2
+    END
+    }
+  start.sh: |
+    # Starts the node of a pod, in the directory of its volume. The StatefulSet sets the upper-case variables.
+    trap 'exit 143' TERM
+    . /etc/millrace/login.sh
+
+    legacy_settings=/etc/millrace-legacy/millrace.properties
+    listeners=SASL_SSL://:9092
+    advertised=SASL_SSL://$POD.$NODES:9092
+    keystore=$PWD/data/server.pem
+
+    setting() { printf '%s=%s\n' "$1" "$2" >>/tmp/pod.properties; }
+
+    add_listener() {
+      listeners=$listeners,$1://$2
+      advertised=$advertised,$1://$3
+    }
+
+    # The volume may have the data of a node that was removed when the StatefulSet was scaled down.
+    delete_removed_node() {
+      if [ -e data/removed ]; then mv data removed-data; fi
+      rm -rf removed-data
+    }
+
+    # Clients of a cluster from the manifest of release 0.3 have no ACLs, and use plain HTTP. The old nodes of such a
+    # cluster have data without the marker file, and its new nodes find the old ConfigMap.
+    choose_security_defaults() {
+      if [ ! -e data/meta.properties ] && [ ! -e $legacy_settings ]; then
+        touch secure-defaults
+        sync secure-defaults .
+      fi
+      if [ -e secure-defaults ]; then
+        : "${ACLS:=enforced}" "${HTTPS:=enabled}"
+      elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
+        echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \
+          "see docs/kubernetes.md" >&2
+        add_listener PLAINTEXT 127.0.0.1:9094 127.0.0.1:9094
+      fi
+    }
+
+    configure_access() {
+      super_users="User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}"
+      if [ -e $legacy_settings ]; then
+        super_users=$super_users$(sed -n 's/^ *super\.users *= */;/p' $legacy_settings | tail -n 1)
+      fi
+      setting super.users "$super_users"
+      setting listener.name.sasl_ssl.plain.sasl.jaas.config "$login_module user_$operator=\"$password\";"
+      write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}"
+
+      authorizer=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+      case ${ACLS:-} in
+        enforced) setting authorizer.class.name $authorizer && setting allow.everyone.if.no.acl.found false ;;
+        permissive) setting authorizer.class.name $authorizer && setting allow.everyone.if.no.acl.found true ;;
+        disabled) setting authorizer.class.name '' ;;
+        ?*) echo "ACLS must be enforced, permissive or disabled" >&2 && exit 2 ;;
+      esac
+    }
+
+    # A node reads its key and certificate from one file, and reloads the file when it changes.
+    copy_certificate() {
+      pem=$(cat /etc/millrace-tls/tls.key && echo && cat /etc/millrace-tls/tls.crt) || return
+      if [ "$pem" != "${copied_pem:-}" ]; then echo "$pem" | write_secret /tmp/tls.pem; fi
+      copied_pem=$pem
+    }
+
+    configure_tls() {
+      if [ -n "${TLS_SECRET_FOR:-}" ]; then
+        copy_certificate
+        while sleep 10; do copy_certificate || echo "WARN cannot read the certificate; the old one stays" >&2; done &
+        setting ssl.allow.dn.changes true
+        setting ssl.allow.san.changes true
+      fi
+      case ${TLS_SECRET_FOR:-} in
+        all) keystore=/tmp/tls.pem ;;
+        external) setting listener.name.external.ssl.keystore.location /tmp/tls.pem ;;
+      esac
+      setting ssl.keystore.location "$keystore"
+      setting certificate.hosts "$CERTIFICATE_HOSTS"
+      case ${HTTPS:-disabled} in
+        enabled) setting listener.name.http.ssl.keystore.location "$keystore" ;;
+        disabled) ;;
+        *) echo "HTTPS must be enabled or disabled" >&2 && exit 2 ;;
+      esac
+    }
+
+    configure_location() {
+      location=
+      if [ -n "${RACK_LABEL:-}${EXTERNAL_SERVICE:-}" ]; then
+        location=$(millrace node locate --machine "$MACHINE" --rack-label "${RACK_LABEL:-}" \
+          --service "${EXTERNAL_SERVICE:-}" --host "${EXTERNAL_HOST:-}")
+      fi
+      rack=$(echo "$location" | sed -n 's/^rack //p')
+      address=$(echo "$location" | sed -n 's/^address //p')
+      if [ -n "$rack" ]; then setting broker.rack "$rack"; fi
+      # controllers need the same listeners as brokers, but have no outside address
+      if [ -n "${EXTERNAL_TYPE:-}" ]; then add_listener EXTERNAL :9095 "${address:-$POD.$NODES:9095}"; fi
+      setting listeners "$listeners"
+      setting advertised.listeners "$advertised"
+    }
+
+    # A node without data joins any node that responds. If none does for some seconds, the first pod begins the cluster.
+    find_cluster() {
+      join=
+      tries=0
+      while [ ! -e data/meta.properties ]; do
+        for ordinal in 0 1 2 3 4 5 6; do
+          for set in $STATEFUL_SETS; do
+            other=$set-$ordinal.$set-nodes.$NAMESPACE.svc
+            if [ "$set-$ordinal" != "$POD" ] && timeout 3 nc -w 2 "$other" 9093 </dev/null >/dev/null 2>&1; then
+              join=$other:9093
+              return
+            fi
+          done
+        done
+        tries=$((tries + 1))
+        if [ "$POD" = "${STATEFUL_SETS%% *}-0" ] && [ "$tries" -gt 5 ]; then return; fi
+        sleep 1
+      done
+    }
+
+    write_secret /tmp/pod.properties </dev/null
+    delete_removed_node
+    choose_security_defaults
+    configure_access
+    configure_tls
+    configure_location
+    if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change true; fi
+    find_cluster
+
+    set -- --config /etc/millrace/defaults.properties
+    if [ -e $legacy_settings ]; then set -- "$@" --config $legacy_settings; fi
+    if [ -n "$join" ]; then set -- "$@" --join "$join"; fi
+    exec millrace start "$@" --config /etc/millrace/millrace.properties --config /tmp/pod.properties
+
+---
+# Before a pod stops, it asks whether its StatefulSet was scaled down, and which other pods are stopping.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: millrace
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    resourceNames: [millrace, millrace-controller]
+    verbs: [get]
+  - {apiGroups: [""], resources: [pods], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: millrace
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: millrace}
+subjects:
+  - {kind: ServiceAccount, name: millrace}
+
+---
+# What clients connect to first: any broker that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
+spec:
+  selector: {app.kubernetes.io/name: millrace}
+  ports:
+    - {name: kafka, port: 9092, targetPort: kafka}
+    - {name: http, port: 9644, targetPort: http}
 ---
 # The names of the nodes. They have to be known before a node is ready: the nodes wait for each other.
 apiVersion: v1
 kind: Service
 metadata:
   name: millrace-nodes
-  labels: {app.kubernetes.io/name: millrace}
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
+    app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -35,75 +264,26 @@ spec:
     - {name: kafka, port: 9092}
     - {name: cluster, port: 9093}
     - {name: http, port: 9644}
----
-# What clients connect to first: any node that is ready.
-apiVersion: v1
-kind: Service
-metadata:
-  name: millrace
-  labels: {app.kubernetes.io/name: millrace}
-spec:
-  selector: {app.kubernetes.io/name: millrace}
-  ports:
-    - {name: kafka, port: 9092, targetPort: kafka}
-    - {name: http, port: 9644, targetPort: http}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: millrace
-  labels: {app.kubernetes.io/name: millrace}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: millrace}
----
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: millrace
-  labels: {app.kubernetes.io/name: millrace}
----
-# Before a pod stops, it asks whether it is left over because the StatefulSet was scaled down.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: millrace
-  labels: {app.kubernetes.io/name: millrace}
-rules:
-  - apiGroups: [apps]
-    resources: [statefulsets]
-    resourceNames: [millrace]
-    verbs: [get]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: millrace
-  labels: {app.kubernetes.io/name: millrace}
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: millrace
-subjects:
-  - kind: ServiceAccount
-    name: millrace
+    - {name: monitoring, port: 9645}
+
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: millrace
-  labels: {app.kubernetes.io/name: millrace}
+  labels:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/instance: millrace
+    app.kubernetes.io/part-of: millrace
 spec:
   replicas: 3
+  minReadySeconds: 10
+  # When the set is scaled to 0, or a node could not be removed, its volume may have the only copies.
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Retain, whenDeleted: Retain}
   serviceName: millrace-nodes
   # After a power failure a node is ready only when others run, too.
   podManagementPolicy: Parallel
-  minReadySeconds: 10
-  selector:
-    matchLabels: {app.kubernetes.io/name: millrace}
-  # When the set is scaled to 0, or a node could not be removed, its volume may have the only copies.
-  persistentVolumeClaimRetentionPolicy: {whenScaled: Retain, whenDeleted: Retain}
+  selector: {matchLabels: {app.kubernetes.io/name: millrace}}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -113,10 +293,15 @@ spec:
           requests: {storage: 50Gi}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: millrace}
+      labels:
+        app.kubernetes.io/name: millrace
+        app.kubernetes.io/instance: millrace
+        app.kubernetes.io/part-of: millrace
+      annotations:
+        checksum/settings: 6d4f10d85095d5b2817720fc2018d8d9b2ff1adcd417b170c66ff7325ea6ef3f
     spec:
       serviceAccountName: millrace
-      # The replicas of a node that is removed are copied first. All other stops take seconds.
+      # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.
       terminationGracePeriodSeconds: 86400
       affinity:
         podAntiAffinity:
@@ -124,8 +309,8 @@ spec:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {app.kubernetes.io/name: millrace}
+                labelSelector: {matchLabels: {app.kubernetes.io/name: millrace}}
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -133,52 +318,49 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      volumes:
+        - name: settings
+          configMap: {name: millrace-settings}
+        - name: tmp
+          emptyDir: {}
+        # only a cluster from the manifest of release 0.3 has this ConfigMap
+        - name: legacy-settings
+          configMap: {name: millrace, optional: true}
       containers:
         - name: millrace
           image: millrace:0.4.0
-          command: [/bin/sh, -euc]
-          args:
-            - |
-              trap 'exit 143' TERM
-              # the data of a node that was removed when the StatefulSet was scaled down
-              if [ -e data/removed ]; then mv data removed-data; fi
-              rm -rf removed-data
-
-              # A node without data joins any other one that responds. If there is none for some seconds, the first pod
-              # begins the cluster.
-              join=
-              tries=0
-              while [ ! -e data/meta.properties ] && [ -z "$join" ]; do
-                for other in millrace-0 millrace-1 millrace-2 millrace-3 millrace-4 millrace-5 millrace-6; do
-                  if [ "$other" != "$POD" ] && timeout 3 nc -w 2 "$other.$NODES" 9093 </dev/null >/dev/null 2>&1; then
-                    join="--join $other.$NODES:9093"
-                    break
-                  fi
-                done
-                tries=$((tries + 1))
-                if [ "$POD" = millrace-0 ] && [ "$tries" -gt 5 ]; then break; fi
-                [ -n "$join" ] || sleep 1
-              done
-
-              exec millrace start $join --config /etc/millrace/millrace.properties \
-                --set "advertised.listeners=SASL_SSL://$POD.$NODES:9092,PLAINTEXT://127.0.0.1:9094" \
-                --set "certificate.hosts=millrace,millrace.$NAMESPACE,millrace.$NAMESPACE.svc"
+          imagePullPolicy: IfNotPresent
+          command: [/bin/sh, -eu]
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: settings, mountPath: /etc/millrace, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+            - {name: legacy-settings, mountPath: /etc/millrace-legacy, readOnly: true}
+            - {name: data, mountPath: /var/lib/millrace}
+          args: [/etc/millrace/start.sh]
+          workingDir: /var/lib/millrace
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            - name: NODES
-              value: millrace-nodes.$(NAMESPACE).svc
+            - name: MACHINE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - {name: NODES, value: millrace-nodes.$(NAMESPACE).svc}
+            - {name: STATEFUL_SETS, value: millrace}
+            - name: CERTIFICATE_HOSTS
+              value: millrace,millrace.$(NAMESPACE),millrace.$(NAMESPACE).svc,millrace.$(NAMESPACE).svc.cluster.local,$(POD).millrace-nodes,$(POD).millrace-nodes.$(NAMESPACE),$(POD).millrace-nodes.$(NAMESPACE).svc,$(POD).millrace-nodes.$(NAMESPACE).svc.cluster.local
             - name: MILLRACE_TOKEN
               valueFrom: {secretKeyRef: {name: millrace, key: token}}
-            # for commands inside of the pod
-            - name: MILLRACE_BOOTSTRAP
-              value: 127.0.0.1:9094
+            - {name: MILLRACE_COMMAND_CONFIG, value: /tmp/operator.properties}
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: cluster, containerPort: 9093}
             - {name: http, containerPort: 9644}
+            - {name: monitoring, containerPort: 9645}
           lifecycle:
             preStop:
               exec:
@@ -188,32 +370,24 @@ spec:
                   - |
                     # the output belongs in the log of the container
                     if true 2>/dev/null >>/proc/1/fd/2; then exec >>/proc/1/fd/2 2>&1; fi
-                    exec millrace node pre-stop --pod "$POD"
+                    exec millrace node pre-stop --pod "$POD" --wait
           startupProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: monitoring}
             periodSeconds: 5
             failureThreshold: 120
+            terminationGracePeriodSeconds: 60
           livenessProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: monitoring}
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/caught-up, port: monitoring}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            limits: {memory: 2Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/millrace}
-            - {name: settings, mountPath: /etc/millrace, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
-      volumes:
-        - name: settings
-          configMap: {name: millrace}
-        - name: tmp
-          emptyDir: {}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi

@@ -29,7 +29,7 @@ def isolate():
     os.execvp(command[0], command + [os.path.abspath(sys.argv[0])] + sys.argv[1:])
 
 
-def until(what, condition, seconds=90):
+def until(what, condition, seconds=90, interval=0.2):
     """Waits for a condition, and returns its value."""
     deadline = time.monotonic() + seconds
     while True:
@@ -38,7 +38,7 @@ def until(what, condition, seconds=90):
             return value
         if time.monotonic() > deadline:
             raise AssertionError("waited %d s for: %s" % (seconds, what))
-        time.sleep(0.2)
+        time.sleep(interval)
 
 
 def command(*words):
@@ -52,6 +52,7 @@ class Engine:
         self.work = work
         self.root = os.path.join(work, "image")
         self.containers = []
+        self.other_hosts = []
         unpacked = os.path.join(work, "layers")
         os.makedirs(unpacked)
         command("tar", "xf", image, "-C", unpacked)
@@ -82,10 +83,15 @@ class Engine:
         self.containers.append(container)
         return container
 
-    def hosts(self):
+    def write_hosts(self):
+        """Updates the /etc/hosts of all containers, and returns its path. Readers never find the file empty."""
         lines = ["127.0.0.1 localhost"]
         lines += [" ".join([container.address] + container.names) for container in self.containers]
-        return "\n".join(lines) + "\n"
+        path = os.path.join(self.work, "hosts")
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o644), "w") as file:
+            file.write("\n".join(lines + self.other_hosts) + "\n")
+            file.truncate()
+        return path
 
     def publish(self, port, container, container_port):
         """Forwards a port of this machine to one of a container."""
@@ -171,9 +177,7 @@ class Container:
                 del self.log[:-MAX_LOG_LINES]
 
     def _write_spec(self, words):
-        hosts = os.path.join(self.engine.work, "hosts-" + self.name)
-        with open(hosts, "w") as file:
-            file.write(self.engine.hosts())
+        hosts = self.engine.write_hosts()
         spec = dict(self.spec, command=list(words), mounts=dict(self.spec["mounts"], **{"/etc/hosts": hosts}))
         path = os.path.join(self.engine.work, "spec-%s-%d" % (self.name, time.monotonic_ns()))
         with open(path, "w") as file:
@@ -189,12 +193,12 @@ class Container:
     def is_running(self):
         return self.process is not None and self.process.poll() is None
 
-    def try_run(self, *words):
+    def try_run(self, *words, seconds=150):
         """Runs a command in the container; returns its exit code and its output."""
         enter = ["nsenter", "--target", str(self._first_process()), "--mount", "--uts", "--net", "--pid"]
         result = subprocess.run(
             enter + [sys.executable, __file__, "run", self._write_spec(words)],
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, timeout=150)
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, timeout=seconds)
         return result.returncode, result.stdout, result.stderr
 
     def run(self, *words):

@@ -42,10 +42,11 @@ final class InstallationScript {
     /// Runs a script; its output says what is wrong.
     ///
     /// @param script such as `sh/archive`
-    static void run(String script, Path file) throws IOException, InterruptedException {
+    static void run(String script, Path... files) throws IOException, InterruptedException {
         var command = new ArrayList<String>();
-        if (script.endsWith(".py")) command.add(PYTHON);
-        command.addAll(List.of("src/test/" + script, file.toAbsolutePath().toString()));
+        if (script.endsWith(".py")) command.addAll(List.of(PYTHON, "-B"));
+        command.add("src/test/" + script);
+        for (var file : files) command.add(file.toAbsolutePath().toString());
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         var output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertTrue(process.waitFor(1, TimeUnit.SECONDS), output);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Builds the packages, installs each as people do, and runs the main job of the README with it: start a node, produce
@@ -53,9 +54,21 @@ class PackagesScenario {
     }
 
     @Test
-    void podsOfTheKubernetesManifestRunWithTheImage() throws Exception {
+    void theKubernetesManifestUpgradesTheLastRelease(@TempDir Path release) throws Exception {
         InstallationScript.assertYaml();
-        InstallationScript.run("python/kubernetes_manifest.py", image());
+        var build = "git -C .. archive a18a764 | tar x -C \"$0\" && MILLRACE_AOT=off \"$0/bin/millrace\" --version";
+        assertTrue(InstallationScript.succeeds("sh", "-c", build, release.toString()), build);
+        InstallationScript.run("python/kubernetes_manifest.py", image(), release.resolve("dist/target/millrace"));
+    }
+
+    @Test
+    void rolloutsOfTheHelmChartNeverStopWrites() throws Exception {
+        InstallationScript.run("python/helm_rollouts.py", image());
+    }
+
+    @Test
+    void optionsOfTheHelmChartWorkTogether() throws Exception {
+        InstallationScript.run("python/helm_options.py", image());
     }
 
     private static Path image() throws IOException {

@@ -1,0 +1,131 @@
+# Starts the node of a pod, in the directory of its volume. The StatefulSet sets the upper-case variables.
+trap 'exit 143' TERM
+. /etc/millrace/login.sh
+
+legacy_settings=/etc/millrace-legacy/millrace.properties
+listeners=SASL_SSL://:9092
+advertised=SASL_SSL://$POD.$NODES:9092
+keystore=$PWD/data/server.pem
+
+setting() { printf '%s=%s\n' "$1" "$2" >>/tmp/pod.properties; }
+
+add_listener() {
+  listeners=$listeners,$1://$2
+  advertised=$advertised,$1://$3
+}
+
+# The volume may have the data of a node that was removed when the StatefulSet was scaled down.
+delete_removed_node() {
+  if [ -e data/removed ]; then mv data removed-data; fi
+  rm -rf removed-data
+}
+
+# Clients of a cluster from the manifest of release 0.3 have no ACLs, and use plain HTTP. The old nodes of such a
+# cluster have data without the marker file, and its new nodes find the old ConfigMap.
+choose_security_defaults() {
+  if [ ! -e data/meta.properties ] && [ ! -e $legacy_settings ]; then
+    touch secure-defaults
+    sync secure-defaults .
+  fi
+  if [ -e secure-defaults ]; then
+    : "${ACLS:=enforced}" "${HTTPS:=enabled}"
+  elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
+    echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \
+      "see docs/kubernetes.md" >&2
+    add_listener PLAINTEXT 127.0.0.1:9094 127.0.0.1:9094
+  fi
+}
+
+configure_access() {
+  super_users="User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}"
+  if [ -e $legacy_settings ]; then
+    super_users=$super_users$(sed -n 's/^ *super\.users *= */;/p' $legacy_settings | tail -n 1)
+  fi
+  setting super.users "$super_users"
+  setting listener.name.sasl_ssl.plain.sasl.jaas.config "$login_module user_$operator=\"$password\";"
+  write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}"
+
+  authorizer=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+  case ${ACLS:-} in
+    enforced) setting authorizer.class.name $authorizer && setting allow.everyone.if.no.acl.found false ;;
+    permissive) setting authorizer.class.name $authorizer && setting allow.everyone.if.no.acl.found true ;;
+    disabled) setting authorizer.class.name '' ;;
+    ?*) echo "ACLS must be enforced, permissive or disabled" >&2 && exit 2 ;;
+  esac
+}
+
+# A node reads its key and certificate from one file, and reloads the file when it changes.
+copy_certificate() {
+  pem=$(cat /etc/millrace-tls/tls.key && echo && cat /etc/millrace-tls/tls.crt) || return
+  if [ "$pem" != "${copied_pem:-}" ]; then echo "$pem" | write_secret /tmp/tls.pem; fi
+  copied_pem=$pem
+}
+
+configure_tls() {
+  if [ -n "${TLS_SECRET_FOR:-}" ]; then
+    copy_certificate
+    while sleep 10; do copy_certificate || echo "WARN cannot read the certificate; the old one stays" >&2; done &
+    setting ssl.allow.dn.changes true
+    setting ssl.allow.san.changes true
+  fi
+  case ${TLS_SECRET_FOR:-} in
+    all) keystore=/tmp/tls.pem ;;
+    external) setting listener.name.external.ssl.keystore.location /tmp/tls.pem ;;
+  esac
+  setting ssl.keystore.location "$keystore"
+  setting certificate.hosts "$CERTIFICATE_HOSTS"
+  case ${HTTPS:-disabled} in
+    enabled) setting listener.name.http.ssl.keystore.location "$keystore" ;;
+    disabled) ;;
+    *) echo "HTTPS must be enabled or disabled" >&2 && exit 2 ;;
+  esac
+}
+
+configure_location() {
+  location=
+  if [ -n "${RACK_LABEL:-}${EXTERNAL_SERVICE:-}" ]; then
+    location=$(millrace node locate --machine "$MACHINE" --rack-label "${RACK_LABEL:-}" \
+      --service "${EXTERNAL_SERVICE:-}" --host "${EXTERNAL_HOST:-}")
+  fi
+  rack=$(echo "$location" | sed -n 's/^rack //p')
+  address=$(echo "$location" | sed -n 's/^address //p')
+  if [ -n "$rack" ]; then setting broker.rack "$rack"; fi
+  # controllers need the same listeners as brokers, but have no outside address
+  if [ -n "${EXTERNAL_TYPE:-}" ]; then add_listener EXTERNAL :9095 "${address:-$POD.$NODES:9095}"; fi
+  setting listeners "$listeners"
+  setting advertised.listeners "$advertised"
+}
+
+# A node without data joins any node that responds. If none does for some seconds, the first pod begins the cluster.
+find_cluster() {
+  join=
+  tries=0
+  while [ ! -e data/meta.properties ]; do
+    for ordinal in 0 1 2 3 4 5 6; do
+      for set in $STATEFUL_SETS; do
+        other=$set-$ordinal.$set-nodes.$NAMESPACE.svc
+        if [ "$set-$ordinal" != "$POD" ] && timeout 3 nc -w 2 "$other" 9093 </dev/null >/dev/null 2>&1; then
+          join=$other:9093
+          return
+        fi
+      done
+    done
+    tries=$((tries + 1))
+    if [ "$POD" = "${STATEFUL_SETS%% *}-0" ] && [ "$tries" -gt 5 ]; then return; fi
+    sleep 1
+  done
+}
+
+write_secret /tmp/pod.properties </dev/null
+delete_removed_node
+choose_security_defaults
+configure_access
+configure_tls
+configure_location
+if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change true; fi
+find_cluster
+
+set -- --config /etc/millrace/defaults.properties
+if [ -e $legacy_settings ]; then set -- "$@" --config $legacy_settings; fi
+if [ -n "$join" ]; then set -- "$@" --join "$join"; fi
+exec millrace start "$@" --config /etc/millrace/millrace.properties --config /tmp/pod.properties

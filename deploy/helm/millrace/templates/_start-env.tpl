@@ -1,0 +1,53 @@
+{{/*
+The environment of files/start.sh. Takes a list: the root context and a pool. Nothing here may depend on the number of
+pods, or scaling would restart them.
+*/}}
+{{- define "millrace.startEnv" -}}
+{{- $root := first . }}
+{{- $pool := last . }}
+{{- $values := $root.Values }}
+{{- $sets := list }}
+{{- range include "millrace.pools" $root | fromJsonArray }}{{ $sets = append $sets .name }}{{ end }}
+{{- $hosts := list }}
+{{- range list $root.Release.Name (printf "$(POD).%s-nodes" $pool.name) }}
+{{- $hosts = append $hosts (include "millrace.dnsNames" (list $root . "$(NAMESPACE)")) }}
+{{- end }}
+{{- $hosts = append $hosts (get $values.settings "certificate.hosts") | compact -}}
+- name: POD
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+- name: NAMESPACE
+  valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+- name: MACHINE
+  valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+- {name: NODES, value: {{ $pool.name }}-nodes.$(NAMESPACE).svc}
+- {name: STATEFUL_SETS, value: {{ join " " $sets }}}
+- name: CERTIFICATE_HOSTS
+  value: {{ join "," $hosts }}
+{{- if int $values.controllers.replicas }}
+- {name: ROLE, value: {{ $pool.role }}}
+{{- end }}
+{{- if ne $values.security.acls "auto" }}
+- {name: ACLS, value: {{ $values.security.acls }}}
+{{- end }}
+{{- if ne $values.security.https "auto" }}
+- {name: HTTPS, value: {{ $values.security.https }}}
+{{- end }}
+{{- with $values.security.superUsers }}
+- {name: SUPER_USERS, value: {{ join ";" . | replace "\\" "\\\\" | quote }}}
+{{- end }}
+{{- if include "millrace.tlsSecret" $root }}
+- {name: TLS_SECRET_FOR, value: {{ ternary "external" "all" $values.tls.externalOnly }}}
+{{- end }}
+{{- if $values.zones.enabled }}
+- {name: RACK_LABEL, value: {{ quote $values.zones.label }}}
+{{- end }}
+{{- if ne $values.external.type "None" }}
+- {name: EXTERNAL_TYPE, value: {{ $values.external.type }}}
+{{- if eq $pool.role "broker" }}
+- {name: EXTERNAL_SERVICE, value: $(POD)-external}
+{{- with $values.external.domain }}
+- {name: EXTERNAL_HOST, value: $(POD).{{ . }}}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

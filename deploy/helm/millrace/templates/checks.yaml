@@ -1,0 +1,36 @@
+{{- /* Refuses what values.schema.json cannot explain. */}}
+{{- $owners := dict
+  "listeners" "external" "advertised.listeners" "external" "ssl.keystore.location" "tls" "ssl.keystore.type" "tls"
+  "super.users" "security.superUsers" "authorizer.class.name" "security.acls"
+  "allow.everyone.if.no.acl.found" "security.acls" "process.roles" "controllers" "log.dirs" "brokers.storage"
+  "http.listen" "security.https" "monitoring.listen" "monitoring" }}
+{{- range $setting, $value := $owners }}
+  {{- if hasKey $.Values.settings $setting }}
+    {{- fail (printf "the chart sets %s: remove it from settings, and see the value %s" $setting $value) }}
+  {{- end }}
+{{- end }}
+
+{{- if not (get .Values.settings "sasl.enabled.mechanisms" | default "PLAIN" | contains "PLAIN") }}
+  {{- fail "add PLAIN to sasl.enabled.mechanisms: the hooks of the pods log in with it" }}
+{{- end }}
+
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
+  {{- fail "the release name becomes part of host names: use a letter and up to 39 letters, digits and dashes" }}
+{{- end }}
+
+{{- $isExternal := ne .Values.external.type "None" }}
+{{- if and .Values.tls.secret .Values.tls.issuerRef }}
+  {{- fail "set either tls.secret or tls.issuerRef" }}
+{{- end }}
+{{- if and .Values.tls.issuerRef $isExternal (not .Values.external.domain) }}
+  {{- fail "set external.domain: cert-manager needs the outside names of the brokers" }}
+{{- end }}
+{{- if and .Values.tls.externalOnly (not (and $isExternal (include "millrace.tlsSecret" .))) }}
+  {{- fail "tls.externalOnly needs external.type, and tls.secret or tls.issuerRef" }}
+{{- end }}
+
+{{- if not (int .Values.controllers.replicas) }}
+  {{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") }}
+    {{- fail "set controllers.replicas: the dedicated controllers of this cluster hold its metadata" }}
+  {{- end }}
+{{- end }}

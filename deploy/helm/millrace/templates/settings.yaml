@@ -1,0 +1,15 @@
+apiVersion: v1
+kind: ConfigMap
+{{ include "millrace.metadata" (list . (print .Release.Name "-settings")) }}
+data:
+  millrace.properties: |
+    # Your settings; docs/configuration.md lists them.
+    {{- range $name, $value := pick .Values.objectStore "url" "endpoint" "region" }}
+    {{- if $value }}
+    object.store.{{ $name }}={{ $value }}
+    {{- end }}
+    {{- end }}
+    {{- with .Values.settings }}
+    {{- include "millrace.properties" . | trim | nindent 4 }}
+    {{- end }}
+  {{- (.Files.Glob "files/{defaults.properties,login.sh,start.sh}").AsConfig | nindent 2 }}

@@ -1,0 +1,98 @@
+# docs/kubernetes.md has examples. All objects are named after the release.
+
+image:
+  repository: millrace
+  # Default: the version of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The nodes that hold partitions. Without dedicated controllers they also vote on the metadata.
+brokers:
+  replicas: 3
+  # Kubernetes does not allow changing this after the installation.
+  storage: {size: 50Gi, className: ""}
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  # Default: prefer a different machine for each pod.
+  affinity: {}
+
+# Controller-only nodes: 0, 1, 3 or 5.
+controllers:
+  replicas: 0
+  storage: {size: 10Gi, className: ""}
+  resources:
+    requests: {cpu: 250m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+# Settings of all nodes, from docs/configuration.md.
+settings: {}
+# More environment variables of all nodes, such as MILLRACE_JVM_OPTS, in the syntax of a container.
+env: []
+podAnnotations: {}
+serviceAccountAnnotations: {}
+clusterDomain: cluster.local
+
+security:
+  # A Secret whose key `token` has 64 hexadecimal digits. Default: the chart generates the Secret.
+  tokenSecret: ""
+  # enforced, permissive (resources without an ACL are open to all users) or disabled.
+  # auto is enforced, except that a cluster from the manifest of release 0.3 stays as it was.
+  acls: auto
+  # enabled or disabled. auto is enabled, with the same exception.
+  https: auto
+  # Besides User:admin.
+  superUsers: []
+
+# Default: the nodes issue their own certificates.
+tls:
+  # A Secret with tls.key, tls.crt and ca.crt.
+  secret: ""
+  # Or an issuer of cert-manager, such as {name: company, kind: ClusterIssuer}.
+  issuerRef: {}
+  # Use that certificate for outside clients only. It then needs neither ca.crt nor the names of the Services.
+  externalOnly: false
+
+# Access from outside of Kubernetes, through a Service for each broker.
+external:
+  # None, NodePort or LoadBalancer.
+  type: None
+  # Advertise POD.DOMAIN instead of the address of the machine or the load balancer.
+  domain: ""
+  # The node port of the first broker; the other brokers get the next ports. 0 lets Kubernetes choose.
+  firstNodePort: 0
+  loadBalancerSourceRanges: []
+  annotations: {}
+
+# Spread the pods over zones, and use the zone of each pod as its rack.
+zones:
+  enabled: false
+  label: topology.kubernetes.io/zone
+
+objectStore:
+  # s3://BUCKET/PREFIX
+  url: ""
+  endpoint: ""
+  region: ""
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the role of the service account.
+  credentialsSecret: ""
+
+monitoring:
+  # These two need the Prometheus Operator.
+  serviceMonitor: {enabled: false, interval: 30s, labels: {}}
+  alerts: {enabled: false, labels: {}}
+  # A ConfigMap for Grafana's sidecar.
+  dashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
+
+# Runs `millrace apply` after each installation and upgrade.
+apply:
+  # The lists of docs/apply.md: topics, views, queues, schemas, users, acls and quotas.
+  objects: {}
+  # A Secret with the variables that `password-env` names.
+  passwordsSecret: ""
