@@ -52,6 +52,10 @@ public final class RatisRpc implements RpcType {
 
     private static final TimeDuration SNAPSHOT_RETRY_BACKOFF = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
 
+    /// Shared by the threads that handle messages. A leader repeats a snapshot that takes long, and Ratis would let
+    /// both requests write the file of the voters at once.
+    private static final Object INSTALLATION = new Object();
+
     // The types of messages:
     private static final byte APPEND = 1;
     private static final byte VOTE = 2;
@@ -111,7 +115,9 @@ public final class RatisRpc implements RpcType {
             throws IOException {
         long index = request.getSnapshotChunk().getTermIndex().getIndex();
         refuseIfForked(division(server, request.getServerRequest()), request.getLeaderTerm(), index);
-        return server.installSnapshot(request);
+        synchronized (INSTALLATION) {
+            return server.installSnapshot(request);
+        }
     }
 
     private static RaftServer.Division division(RaftServer server, RaftRpcRequestProto header) throws IOException {

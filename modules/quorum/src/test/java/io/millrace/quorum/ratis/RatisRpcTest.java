@@ -1,0 +1,69 @@
+package io.millrace.quorum.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class RatisRpcTest {
+
+    private static final byte SNAPSHOT = 3;
+
+    private final AtomicInteger installations = new AtomicInteger();
+    private final Semaphore disk = new Semaphore(0);
+
+    @Test
+    @Timeout(30)
+    void aRepeatedSnapshotWaitsForTheOriginal() throws InterruptedException {
+        var server = slowServer(RaftServer.class);
+        var original = Thread.ofPlatform().start(() -> sendSnapshot(server));
+        while (!disk.hasQueuedThreads() && original.isAlive()) original.join(1);
+        var repeated = Thread.ofPlatform().start(() -> sendSnapshot(server));
+        while (repeated.getState() == Thread.State.RUNNABLE) repeated.join(1);
+        int concurrent = installations.get();
+        disk.release(2);
+        original.join();
+        repeated.join();
+
+        assertEquals(1, concurrent);
+        assertEquals(2, installations.get());
+    }
+
+    private static void sendSnapshot(RaftServer server) {
+        var request = InstallSnapshotRequestProto.newBuilder();
+        request.getServerRequestBuilder()
+                .getRaftGroupIdBuilder()
+                .setId(RaftGroupId.randomId().toByteString());
+        var message = ByteBuffer.allocate(100)
+                .put(SNAPSHOT)
+                .put(request.build().toByteArray())
+                .flip();
+        var backoff = new ElectionBackoff(Duration.ofSeconds(1), _ -> {});
+        assertDoesNotThrow(
+                () -> RatisRpc.handle(server, message, backoff, new RatisFirstElection(Duration.ZERO, List::of)));
+    }
+
+    /// An empty follower, or a part of it, that waits for `disk` to install a snapshot.
+    private <T> T slowServer(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+            var result = method.getReturnType();
+            if (result == long.class) return 0L;
+            if (result == boolean.class) return false;
+            if (result.isInterface()) return slowServer(result);
+            installations.incrementAndGet();
+            disk.acquire();
+            return InstallSnapshotReplyProto.getDefaultInstance();
+        }));
+    }
+}
