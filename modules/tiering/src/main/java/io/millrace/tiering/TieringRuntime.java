@@ -137,6 +137,7 @@ public final class TieringRuntime {
     /// Runs on the loop of `shard`, when the node stops.
     public void close(Shard shard) {
         partitions.of(shard).close();
+        if (shard == first.shard()) check.close();
     }
 
     /// The disk space that downloaded records take. Any thread.

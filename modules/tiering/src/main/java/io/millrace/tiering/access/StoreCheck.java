@@ -68,6 +68,7 @@ public final class StoreCheck {
     private final Supplier<ClusterImage> image;
     private final long createdNs;
     private int failures;
+    private boolean isClosed;
     private boolean hasTriedAllRequests;
 
     /// When the last check began that has tried a write; any check if the store is read-only.
@@ -141,6 +142,7 @@ public final class StoreCheck {
         long startedNs = clock.monotonicNs();
         if (!hasPassed() || config.isReadOnly() || startedNs - probedNs >= MIN_WRITE_INTERVAL_NS) probedNs = startedNs;
         check(clusterId, startedNs).thenAccept(result -> {
+            if (isClosed) return;
             report(
                     result instanceof StoreResult.Failed<Boolean>(var failure)
                             ? new Status(failure.message())
@@ -253,6 +255,11 @@ public final class StoreCheck {
                     isOwner = true;
                     return true;
                 }));
+    }
+
+    /// Ends the checks before the store is closed, which would look like an outage. Runs on the loop.
+    public void close() {
+        isClosed = true;
     }
 
     private void report(Status found) {

@@ -2,6 +2,7 @@ package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
@@ -75,6 +76,16 @@ class UnusableStoreTest {
         cluster.heal();
         cluster.awaitCold("orders");
         cluster.await("both can use the store", () -> isUsable(2) && isUsable(3));
+    }
+
+    @Test
+    void aNodeThatStopsReportsNoOutage() {
+        cluster.createColdTopic("orders", 1);
+        tieringOf(3).check().close();
+        cluster.fail(_ -> true, StoreFault.DENIED);
+        cluster.await("a running node reports it", () -> !isUsable(2));
+        cluster.runFor(5_000);
+        assertTrue(isUsable(3));
     }
 
     @Test
