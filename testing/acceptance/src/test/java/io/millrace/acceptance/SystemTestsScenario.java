@@ -35,6 +35,7 @@ class SystemTestsScenario {
                 "wrong-clock",
                 "resize",
                 "busy-cluster",
+                "soak --minutes 11",
                 "cluster-faults --rounds 5"
             })
     void theScriptPasses(String command) {

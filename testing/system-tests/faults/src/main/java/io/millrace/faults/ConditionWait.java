@@ -3,19 +3,19 @@ package io.millrace.faults;
 import java.time.Duration;
 
 /// Waits until a condition is true, and checks it every 100 ms.
-final class ConditionWait {
+public final class ConditionWait {
 
     private static final long CHECK_INTERVAL_MS = 100;
 
     @FunctionalInterface
-    interface Condition {
+    public interface Condition {
         boolean isTrue() throws Exception;
     }
 
     private ConditionWait() {}
 
     /// Returns false if the condition was not true within `timeout`.
-    static boolean until(Duration timeout, Condition condition) throws Exception {
+    public static boolean until(Duration timeout, Condition condition) throws Exception {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.isTrue()) {
             if (System.nanoTime() - deadlineNs > 0) return false;

@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 
 /// A thread that repeats a task until it is stopped. An exception of the task is reported as an anomaly: no
 /// fault of a cluster may make a client fail.
-final class PeriodicThread {
+public final class PeriodicThread {
 
     @FunctionalInterface
-    interface Task {
+    public interface Task {
         /// Runs the task once. Returns the delay in milliseconds before the next run.
         long run() throws Exception;
     }
@@ -18,7 +18,7 @@ final class PeriodicThread {
     private final CountDownLatch stopRequested = new CountDownLatch(1);
     private final Thread thread;
 
-    PeriodicThread(String name, Findings findings, Task task) {
+    public PeriodicThread(String name, Findings findings, Task task) {
         thread = Thread.ofPlatform().daemon().name(name).start(() -> {
             try {
                 long pauseMs = 0;
@@ -30,7 +30,7 @@ final class PeriodicThread {
     }
 
     /// Stops the thread, and returns when the current run has finished.
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopRequested.countDown();
         thread.join();
     }

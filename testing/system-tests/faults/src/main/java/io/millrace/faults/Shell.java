@@ -5,14 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Runs short shell commands.
-final class Shell {
+public final class Shell {
 
     private Shell() {}
 
     /// Runs the command, and returns its output.
     ///
     /// @throws IOException when its exit code is not 0
-    static String run(List<String> command) throws IOException, InterruptedException {
+    public static String run(List<String> command) throws IOException, InterruptedException {
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -22,7 +22,7 @@ final class Shell {
         return output;
     }
 
-    static String run(String... command) throws IOException, InterruptedException {
+    public static String run(String... command) throws IOException, InterruptedException {
         return run(List.of(command));
     }
 }

@@ -1,0 +1,110 @@
+package io.millrace.faults.soak;
+
+import io.millrace.faults.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+
+/// The processes of a soak test: three nodes, their object store, and a fourth node as the source of a link.
+final class SoakCluster {
+
+    /// Below the ports of outgoing connections: a stopped node must get its ports again.
+    private final int firstPort = new Random().nextInt(12_000, 20_000);
+
+    private final String secret = UUID.randomUUID().toString();
+    private final List<SoakNode> nodes = new ArrayList<>();
+    private final SoakNode source;
+    private final MinioServer store;
+    private final Path oldHome;
+    private final Path newHome;
+    private final Path out;
+
+    SoakCluster(Path oldHome, Path newHome, Path out) throws IOException {
+        this.oldHome = oldHome;
+        this.newHome = newHome;
+        this.out = out;
+        store = new MinioServer(out, firstPort, secret);
+        for (int i = 1; i <= 3; i++) nodes.add(new SoakNode(out, "node" + i, firstPort + 10 * i, store.settings()));
+        source = new SoakNode(out, "source", firstPort + 40, "");
+    }
+
+    /// Starts the nodes with the old release, and creates the user of the clients and the link.
+    void start() throws Exception {
+        store.createBucket();
+        source.start(newHome, List.of());
+        nodes.getFirst().start(oldHome, List.of());
+        for (var node : nodes.subList(1, nodes.size()))
+            node.start(oldHome, nodes.getFirst().invitation());
+        awaitHealthy();
+        var password = Files.writeString(out.resolve("password"), secret).toString();
+        for (var node : List.of(source, nodes.getFirst()))
+            run(node, "user create soak --prefix soak. --password-file", password);
+        run(source, "topic create soak.linked --partitions 2");
+        run("link create source --topics soak.* --from " + source.adminAddress());
+    }
+
+    void upgrade() throws Exception {
+        for (var node : nodes) {
+            node.stop("TERM");
+            restart(node);
+            awaitHealthy();
+        }
+        run("cluster upgrade");
+    }
+
+    void restart(SoakNode node) throws Exception {
+        node.start(newHome, List.of());
+    }
+
+    /// Kills a node, deletes its data, and lets it join as a new node.
+    void replace(SoakNode node) throws Exception {
+        var lost = node.id();
+        node.stop("KILL");
+        node.deleteData();
+        node.start(newHome, nodes.getFirst().invitation());
+        run("node replace --yes " + lost + " " + node.id());
+    }
+
+    void awaitHealthy() throws Exception {
+        run("cluster wait --timeout 3m");
+    }
+
+    /// Runs a command of the command line as an administrator.
+    void run(String command) throws Exception {
+        run(nodes.getFirst(), command);
+    }
+
+    private void run(SoakNode node, String command, String... paths) throws Exception {
+        var words = new ArrayList<>(
+                List.of("timeout", "5m", newHome.resolve("bin/millrace").toString()));
+        words.addAll(List.of(command.split(" ", -1)));
+        words.addAll(List.of(paths));
+        words.add("--bootstrap=" + node.adminAddress());
+        Shell.run(words);
+    }
+
+    void sample(Trends trends) throws Exception {
+        for (var node : nodes) node.sample(trends);
+        trends.add(Trends.Measure.STORE, "bucket", DiskUsage.megabytes(store.bucket()));
+    }
+
+    SoakClients clients() throws IOException {
+        return new SoakClients(nodes, secret);
+    }
+
+    SoakClients sourceClients() throws IOException {
+        return new SoakClients(List.of(source), secret);
+    }
+
+    List<SoakNode> nodes() {
+        return nodes;
+    }
+
+    MinioServer store() {
+        return store;
+    }
+}
