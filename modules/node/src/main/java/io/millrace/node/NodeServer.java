@@ -93,4 +93,8 @@ final class NodeServer implements AutoCloseable {
     StartupBanner banner() {
         return banner;
     }
+
+    NodeConfig config() {
+        return config;
+    }
 }

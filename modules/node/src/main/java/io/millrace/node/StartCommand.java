@@ -4,6 +4,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.model.system.LinuxFeature;
 import io.millrace.node.logging.StderrLogProvider;
 import io.millrace.node.restore.DryRun;
+import io.millrace.node.startup.ProductionChecklist;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.ratis.RatisMetadataLog;
@@ -46,6 +47,8 @@ final class StartCommand {
                     NodeServer.open(settings.texts(), joinOptions, options.restoreOptions(), new SystemClock())) {
                 if (isFirst) System.out.println(bannerText(node, startNs));
                 System.out.flush();
+                if (isFirst)
+                    Thread.ofPlatform().name("checklist").daemon().start(() -> ProductionChecklist.log(node.config()));
                 if (!awaitRecovery(node)) return;
             }
         }

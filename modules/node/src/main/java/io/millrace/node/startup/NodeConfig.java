@@ -327,7 +327,7 @@ public record NodeConfig(
     }
 
     /// The soft limit on open files; 0 if unknown.
-    private static long openFilesLimit() {
+    static long openFilesLimit() {
         try {
             return Files.readAllLines(PROCESS_LIMITS).stream()
                     .filter(line -> line.startsWith("Max open files"))
