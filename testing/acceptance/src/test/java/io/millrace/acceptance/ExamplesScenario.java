@@ -48,6 +48,22 @@ class ExamplesScenario {
     }
 
     @Test
+    void aSuffixSpreadsTheHotKey() {
+        try (var broker = BrokerProcess.start(Map.of())) {
+            Millrace.run(broker.bootstrap(), "topic", "create", "sales", "--partitions", "4");
+            try (var skewed = start(broker, "HotKey");
+                    var spread = start(broker, "HotKey", "--spread")) {
+                assertEquals(
+                        List.of("records per partition: [344, 18, 21, 17]"),
+                        skewed.awaitSuccess().lines());
+                assertEquals(
+                        List.of("records per partition: [97, 104, 93, 106]"),
+                        spread.awaitSuccess().lines());
+            }
+        }
+    }
+
+    @Test
     void theScriptUsesTheWholeRestApi() {
         Programs.find("curl", "curl");
         var script = HOME.resolve("examples/rest-api.sh").toString();
