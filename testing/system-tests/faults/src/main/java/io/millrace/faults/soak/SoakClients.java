@@ -39,7 +39,9 @@ final class SoakClients {
     }
 
     KafkaProducer<String, @Nullable String> producer(Map<String, Object> settings) {
-        return new KafkaProducer<>(with(settings), new StringSerializer(), new StringSerializer());
+        var all = with(settings);
+        all.putAll(Map.of("key.serializer", StringSerializer.class, "value.serializer", StringSerializer.class));
+        return new KafkaProducer<>(all);
     }
 
     /// A consumer of committed records, from the beginning.
