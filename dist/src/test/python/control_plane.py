@@ -69,6 +69,7 @@ class ControlPlane:
                    "--advertise-address=" + ADDRESS, "--endpoint-reconciler-type=none", "--authorization-mode=RBAC",
                    "--token-auth-file=tokens", "--tls-cert-file=api.crt", "--tls-private-key-file=api.key",
                    "--service-account-key-file=api.crt", "--service-account-signing-key-file=api.key",
+                   "--enable-priority-and-fairness=false",
                    "--service-account-issuer=" + URL, "--service-cluster-ip-range=10.12.0.0/24")
         until("the API server", self._is_ready, 180)
         self.start("kube-controller-manager", "--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0",

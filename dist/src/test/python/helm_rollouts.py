@@ -103,7 +103,7 @@ def grow_and_shrink(cluster, client):
 def survive_outage(cluster):
     step("full outage, after which one machine stays down and its partitions stay offline")
     cluster.millrace("topic create single --partitions 6 --replicas 1")
-    cluster.run("sh", "-c", "seq 100 | sed 's/$/:value/' | millrace produce single --key-separator :")
+    cluster.run("sh", "-c", "seq 100 | sed 's/$/:value/' | millrace produce single --key-separator : --timeout 2m")
     cluster.unschedulable.add("millrace-2")
     killed = [cluster.pods["millrace-%d" % ordinal] for ordinal in range(3)]
     for pod in killed:
@@ -117,7 +117,8 @@ def restart_with_offline_partitions(cluster, client):
     cluster.unschedulable.clear()
     cluster.await_rollout()
     lost, = [node["id"] for node in cluster.nodes() if node["state"] == "fenced"]
-    code, _, errors = cluster.pods["millrace-0"].container.try_run("millrace", "node", "remove", str(lost), "--yes")
+    remove = ["millrace", "node", "remove", str(lost), "--yes", "--timeout=2m"]
+    code, _, errors = cluster.pods["millrace-0"].container.try_run(*remove)
     assert code and "recover-partition" in errors, errors
     until("three replicas", lambda: client.copies("orders") == {3})
     pod = cluster.pods["millrace-1"]

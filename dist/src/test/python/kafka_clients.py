@@ -7,6 +7,7 @@ import logging
 import secrets
 import ssl
 import threading
+import time
 import urllib.error
 import urllib.request
 
@@ -110,7 +111,7 @@ class Traffic:
 
     def _on_delivery(self, error, message):
         if error:
-            self.errors.append(error)
+            self.errors.append("%s %s" % (time.strftime("%T"), error))
         else:
             self.longest = max(self.longest, message.latency())
 

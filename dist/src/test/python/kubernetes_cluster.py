@@ -100,7 +100,7 @@ class Cluster:
         return self.pods["millrace-0"].container.run(*words)
 
     def millrace(self, command):
-        return self.run("sh", "-c", "millrace " + command)
+        return self.run("millrace", *command.split(), "--timeout=2m")
 
     def nodes(self):
         return json.loads(self.millrace("node list --json"))["nodes"]

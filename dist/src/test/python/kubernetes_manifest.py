@@ -10,7 +10,7 @@ from pathlib import Path
 
 import containers
 from containers import until
-from control_plane import CHECKOUT, create_secret, helm_upgrade, kubectl
+from control_plane import CHECKOUT, create_secret, helm_upgrade, kubectl, run
 from kafka_clients import PARTITIONS, PASSWORD, SERVICE, Client, Traffic
 from kubernetes_cluster import Cluster, step
 
@@ -21,9 +21,9 @@ def install_release(cluster, release):
     step("install release 0.3")
     cluster.images["millrace:0.3.0"] = {"/opt/millrace/" + name: str(release / name) for name in ("bin", "lib")}
     create_secret("millrace", {"token": "0123456789abcdef" * 4})
-    kubectl("apply", "--filename", release / "deploy/kubernetes/millrace.yaml")
+    kubectl("apply", "--filename=-", text=run("git", "-C", CHECKOUT, "show", "a18a764:deploy/kubernetes/millrace.yaml"))
     cluster.await_rollout()
-    cluster.run("sh", "-c", "echo %s | millrace user create shop" % PASSWORD)
+    cluster.run("sh", "-c", "echo %s | millrace user create shop --timeout 2m" % PASSWORD)
     cluster.millrace("topic create orders --partitions %d" % PARTITIONS)
     cluster.millrace("topic create salaries --partitions 4 --replicas 2")
     client = Client("shop", cluster.run("cat", "data/ca.pem"), "millrace.queues.svc:9092")

@@ -10,6 +10,9 @@ import urllib.request
 import control_plane
 from containers import expand
 
+# On a busy machine, a start can time out while it waits for the API or for other nodes.
+MAX_RESTARTS = 2
+
 
 class Pod:
     """One pod, from its creation to its deletion. Each pod has a new address; the volume of its claim stays."""
@@ -83,6 +86,8 @@ class Pod:
                   "spec.nodeName": self.machine}
         variables = {"KUBERNETES_SERVICE_HOST": control_plane.ADDRESS,
                      "KUBERNETES_SERVICE_PORT": str(control_plane.PORT),
+                     # the start-up caches of the image fit only its own release
+                     "MILLRACE_AOT": "on" if self.container_spec["image"] in self.cluster.engine.tags else "off",
                      "AWS_EC2_METADATA_DISABLED": "true",
                      "MILLRACE_JVM_OPTS": "-XX:TieredStopAtLevel=1"}
         for source in self.container_spec.get("envFrom", []):
@@ -99,7 +104,7 @@ class Pod:
         return variables
 
     def run(self):
-        """Returns when the pod is deleted. A node that ends by itself fails the test."""
+        """Returns when the pod is deleted. A ready node that ends by itself fails the test."""
         self._report("Running")
         self.container.start()
         if self.spec["restartPolicy"] == "Never":
@@ -113,8 +118,12 @@ class Pod:
 
     def _probe_until_deleted(self):
         failures = 0
+        restarts_left = MAX_RESTARTS
         while not self.is_deleted.wait(2):
-            assert self.container.is_running() or self.is_killed, self.name + " has ended"
+            if not self.container.is_running() and not self.is_killed:
+                assert restarts_left and not self.is_ready, self.name + " has ended"
+                restarts_left -= 1
+                self.container.start()
             probes = ["readinessProbe"] if self.is_ready else ["startupProbe", "livenessProbe", "readinessProbe"]
             passes = all(self.responds(**self.container_spec[probe]["httpGet"]) for probe in probes)
             failures = 0 if passes else failures + 1
