@@ -11,6 +11,7 @@ import io.millrace.request.login.TokenVerifier.Result.Valid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// Which claims of a token say who its user is. They are the same for Kafka clients and the console.
@@ -37,27 +38,37 @@ public record UserClaims(String user, String groups) {
             return new Invalid(
                     "the identity provider has left out its claim '%s': let it send fewer groups".formatted(groups));
         var principals = new TreeSet<String>();
-        for (var item : itemsAt(claims, groups)) {
-            if (!(item instanceof String group))
-                return new Invalid("its claim '%s' is not a list of names".formatted(groups));
-            principals.add(Client.GROUP_PREFIX + group);
-        }
-        return new Valid(name, remaining, InsertionOrdered.copyOf(principals));
+        return addGroups(claims, groups, principals)
+                ? new Valid(name, remaining, InsertionOrdered.copyOf(principals))
+                : new Invalid("its claim '%s' is not a list of names".formatted(groups));
     }
 
     /// A distributed claim (OpenID Connect Core, 5.6.2) only says where its value can be fetched.
     private boolean areGroupsElsewhere(Map<String, Object> claims) {
-        return claims.get("_claim_names") instanceof Map<?, ?> distributed && distributed.containsKey(groups);
+        return claims.get("_claim_names") instanceof Map<?, ?> distributed
+                && distributed.keySet().stream().anyMatch(name -> groups.equals(name) || groups.startsWith(name + "."));
     }
 
-    /// The whole path is tried as a name first, because names of claims may be URLs. Providers omit an empty list,
-    /// and some send a single group without a list.
-    private static List<?> itemsAt(Map<?, ?> claims, String path) {
+    /// Adds the groups at a path, and returns whether they could be read. Any dot may be part of a name, as in a URL
+    /// or a client id. Providers omit an empty list.
+    private static boolean addGroups(Map<?, ?> claims, String path, Set<String> principals) {
         var value = claims.get(path);
-        if (value != null) return value instanceof List<?> list ? list : List.of(value);
-        int dot = path.indexOf('.');
-        return dot > 0 && claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested
-                ? itemsAt(nested, path.substring(dot + 1))
-                : List.of();
+        if (value != null) return addNames(value, principals);
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            var parent = claims.get(path.substring(0, dot));
+            if (parent == null) continue;
+            if (!(parent instanceof Map<?, ?> nested) || !addGroups(nested, path.substring(dot + 1), principals))
+                return false;
+        }
+        return true;
+    }
+
+    /// Some providers send a single group without a list.
+    private static boolean addNames(Object value, Set<String> principals) {
+        for (var item : value instanceof List<?> list ? list : List.of(value)) {
+            if (!(item instanceof String group)) return false;
+            principals.add(Client.GROUP_PREFIX + group);
+        }
+        return true;
     }
 }

@@ -20,6 +20,11 @@ class UserClaimsTest {
             ''              | "groups": [1]                      | []
             realm.roles     | "realm": {"roles": ["a"]}          | [Group:a]
             urn:example.org | "urn:example.org": ["a"]           | [Group:a]
+            app.io.roles    | "app.io": {"roles": ["a"]}         | [Group:a]
+            x.y.roles       | "x": {}, "x.y": {"roles": ["a"]}   | [Group:a]
+            realm.roles     | "realm": {}                        | []
+            realm.roles     | "realm": [{"roles": ["a"]}]        | invalid
+            realm.roles     | "_claim_names": {"realm": "src1"}  | invalid
             groups          | "groups": ["a", null]              | invalid
             groups          | "groups": {"a": true}              | invalid
             groups          | "_claim_names": {"groups": "src1"} | invalid
