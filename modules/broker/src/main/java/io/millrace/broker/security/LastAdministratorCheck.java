@@ -1,5 +1,6 @@
 package io.millrace.broker.security;
 
+import io.millrace.config.AccessSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.metadata.image.ClusterImage;
@@ -9,6 +10,7 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.AclSet;
+import io.millrace.model.access.Client;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.request.EffectiveConfig;
@@ -125,8 +127,11 @@ public final class LastAdministratorCheck {
         if (!protocols.contains("SSL") && !hasLoginsWithoutMetadata(image)) return anonymous;
         var superUsers = rules == null ? Set.<String>of() : rules.superUsers();
         var inAcls = acls.ofType(ResourceType.CLUSTER).stream().map(Acl::principal);
+        boolean readsGroups =
+                !configs.serverValues(image).get(AccessSettings.GROUPS_CLAIM).isEmpty();
         return Stream.of(anonymous, Stream.of(Acl.ANYONE), superUsers.stream(), inAcls)
-                .flatMap(principals -> principals);
+                .flatMap(principals -> principals)
+                .filter(principal -> readsGroups || !principal.startsWith(Client.GROUP_PREFIX));
     }
 
     private static boolean isForClients(Endpoint endpoint) {

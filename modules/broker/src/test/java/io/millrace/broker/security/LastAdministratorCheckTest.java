@@ -98,6 +98,13 @@ class LastAdministratorCheckTest {
     }
 
     @Test
+    void aGroupIsNoAdministratorUnlessGroupsAreRead() {
+        var cluster = cluster("SSL", administrator("Group:platform", Permission.ALLOW));
+        assertTrue(check("User:ada").isAmong(cluster, Set.of(ADA)));
+        assertFalse(check("User:ada", "authorizer.groups.claim", "groups").isAmong(cluster, Set.of(ADA)));
+    }
+
+    @Test
     void theLastRightMayComeFromAnAcl() {
         var ada = administrator("User:ada", Permission.ALLOW);
         assertTrue(check("User:carl").isAllowedBy(cluster("SASL_SSL", ada), ALL));
