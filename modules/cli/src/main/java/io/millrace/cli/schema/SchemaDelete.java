@@ -30,7 +30,7 @@ final class SchemaDelete extends AdminCommand {
     @Option(names = "--version", paramLabel = "N", description = "Only this version.")
     private @Nullable Integer version;
 
-    @Option(names = "--permanent", description = "Delete what is deleted already permanently.")
+    @Option(names = "--permanent", description = "Permanently delete what is already soft-deleted.")
     private boolean permanent;
 
     @Mixin
