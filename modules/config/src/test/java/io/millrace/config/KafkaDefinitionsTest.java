@@ -145,6 +145,7 @@ class KafkaDefinitionsTest {
                         "log.remote.storage.enable",
                         "log.scrub.bytes.per.second",
                         "log.scrub.interval.ms",
+                        "monitoring.listen",
                         "metrics.otlp.endpoint",
                         "metrics.otlp.headers",
                         "metrics.otlp.interval.ms",
