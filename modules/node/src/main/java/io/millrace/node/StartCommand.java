@@ -48,7 +48,11 @@ final class StartCommand {
                 if (isFirst) System.out.println(bannerText(node, startNs));
                 System.out.flush();
                 if (isFirst)
-                    Thread.ofPlatform().name("checklist").daemon().start(() -> ProductionChecklist.log(node.config()));
+                    Thread.ofPlatform()
+                            .name("checklist")
+                            .daemon()
+                            .start(() -> ProductionChecklist.log(
+                                    node.config(), Runtime.getRuntime().maxMemory()));
                 if (!awaitRecovery(node)) return;
             }
         }

@@ -34,14 +34,11 @@ public record ProductionChecklist(Path proc, long openFiles, long heapBytes, lon
     }
 
     /// Logs what is wrong, unless the node is for development: only its own machine can reach it.
-    public static void log(NodeConfig config) {
+    public static void log(NodeConfig config, long heapBytes) {
         if (config.listeners().isLoopbackOnly()) return;
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         var checklist = new ProductionChecklist(
-                Path.of("/proc"),
-                NodeConfig.openFilesLimit(),
-                Runtime.getRuntime().maxMemory(),
-                system.getTotalMemorySize());
+                Path.of("/proc"), NodeConfig.openFilesLimit(), heapBytes, system.getTotalMemorySize());
         for (var problem : checklist.problems(config.logDirs())) LOG.warn("{}; see docs/production.md", problem);
     }
 

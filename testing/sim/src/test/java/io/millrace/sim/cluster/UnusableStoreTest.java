@@ -85,7 +85,7 @@ class UnusableStoreTest {
         cluster.fail(_ -> true, StoreFault.DENIED);
         cluster.await("a running node reports it", () -> !isUsable(2));
         cluster.runFor(5_000);
-        assertTrue(isUsable(3));
+        assertTrue(tieringOf(3).check().hasPassed());
     }
 
     @Test
