@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Says why settings of Kafka have no effect here, and what does the same. Only for those that many files contain.
-final class KafkaSettingNotes {
+public final class KafkaSettingNotes {
 
     private static final String NO_TICKET = "a node needs only its keytab, so it has no Kerberos ticket to renew";
     private static final String OWN_CONNECTIONS =
@@ -63,7 +63,7 @@ final class KafkaSettingNotes {
     private KafkaSettingNotes() {}
 
     /// The reason, without a subject; nothing for settings that need no explanation.
-    static Optional<String> of(String name) {
+    public static Optional<String> of(String name) {
         if (name.endsWith(".class.name") && !name.startsWith("remote.log.")) return Optional.of(PLUGIN);
         var prefixed = PREFIXES.stream()
                 .filter(prefix -> name.startsWith(prefix.getKey()))

@@ -67,7 +67,7 @@ public record Listeners(List<ListenerSpec> specs, List<Advertised> advertised) {
     }
 
     /// Whether a server setting has an effect on a listener, if it is about TLS or logins; true for all others.
-    static boolean use(ConfigValues values, String setting) {
+    public static boolean use(ConfigValues values, String setting) {
         boolean isAboutLogins = SaslSettings.includes(setting);
         if (!isAboutLogins && !TlsSettings.includes(setting)) return true;
         var names = new ArrayList<String>();

@@ -8,23 +8,24 @@ import java.util.List;
 /// Comments begin with `#` or `!`. The name ends at the first `=`, `:` or blank. A backslash at the end of a line
 /// continues it. A backslash before `t`, `n`, `r`, `f`, or before `u` and four hexadecimal digits, starts an
 /// escape sequence; any other backslash is dropped.
-final class PropertiesParser {
+public final class PropertiesParser {
 
     /// An entry `name=value`.
     ///
     /// @param line         the first line of the entry, from 1
     /// @param hasSeparator whether `=` or `:` separates name and value, and not only a blank, as in prose
-    record Entry(String name, String value, int line, boolean hasSeparator) {}
+    public record Entry(String name, String value, int line, boolean hasSeparator) {}
 
     /// A line that cannot be parsed.
-    record InvalidLine(int line, String message) {}
+    public record InvalidLine(int line, String message) {}
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<InvalidLine> invalidLines = new ArrayList<>();
 
     private PropertiesParser() {}
 
-    static PropertiesParser parse(String text) {
+    /// Parses the content of a file.
+    public static PropertiesParser parse(String text) {
         var parser = new PropertiesParser();
         var lines = (text.startsWith("\uFEFF") ? text.substring(1) : text).split("\r\n|\r|\n", -1);
         for (int i = 0; i < lines.length; i++) {
@@ -43,11 +44,11 @@ final class PropertiesParser {
         return parser;
     }
 
-    List<Entry> entries() {
+    public List<Entry> entries() {
         return List.copyOf(entries);
     }
 
-    List<InvalidLine> invalidLines() {
+    public List<InvalidLine> invalidLines() {
         return List.copyOf(invalidLines);
     }
 

@@ -36,6 +36,7 @@ public final class Main {
             requireReadable(options);
             if (options.contains("--help") || options.contains("-h")) System.out.print(StartOptions.HELP);
             else if (options.equals(List.of("--train"))) AotTraining.run();
+            else if (options.equals(List.of(StartOptions.CONTAINER))) StartCommand.runInContainer();
             else StartCommand.run(options);
             return 0;
         } catch (StartupException e) {

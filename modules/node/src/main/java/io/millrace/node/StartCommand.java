@@ -1,9 +1,14 @@
 package io.millrace.node;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.StartupConfig;
 import io.millrace.model.system.LinuxFeature;
+import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.container.Container;
+import io.millrace.node.container.ContainerSetup;
 import io.millrace.node.logging.StderrLogProvider;
 import io.millrace.node.restore.DryRun;
+import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.ProductionChecklist;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
@@ -31,7 +36,7 @@ final class StartCommand {
     static void run(List<String> arguments) throws StartupException, InterruptedException {
         long startNs = System.nanoTime();
         var options = StartOptions.parse(arguments);
-        Thread.ofPlatform().name("preload").daemon().start(StartCommand::preloadClasses);
+        startPreloading();
         var settings = options.settings();
         for (var warning : settings.warnings()) LOG.info("{}", warning);
         if (options.isDryRun()) {
@@ -40,11 +45,25 @@ final class StartCommand {
             System.out.println(options.isJson() ? run.json() : run.text());
             return;
         }
+        serve(settings, options.joinOptions(System.getenv()), options.restoreOptions(), startNs);
+    }
+
+    /// The same for `start --container`.
+    static void runInContainer() throws StartupException, InterruptedException {
+        long startNs = System.nanoTime();
+        startPreloading();
+        var setup = ContainerSetup.of(Container.current());
+        for (var note : setup.settings().warnings()) LOG.info("{}", note);
+        for (var warning : setup.warnings()) LOG.warn("{}", warning);
+        serve(setup.settings(), setup.joinOptions(), RestoreOptions.NONE, startNs);
+    }
+
+    private static void serve(
+            StartupConfig settings, JoinOptions joinOptions, RestoreOptions restoreOptions, long startNs)
+            throws StartupException, InterruptedException {
         for (var feature : LinuxFeature.values()) if (!feature.isEnabled()) feature.reportMissing(LOG::info);
-        var joinOptions = options.joinOptions(System.getenv());
         for (boolean isFirst = true; ; isFirst = false) {
-            try (var node =
-                    NodeServer.open(settings.texts(), joinOptions, options.restoreOptions(), new SystemClock())) {
+            try (var node = NodeServer.open(settings.texts(), joinOptions, restoreOptions, new SystemClock())) {
                 if (isFirst) System.out.println(bannerText(node, startNs));
                 System.out.flush();
                 if (isFirst)
@@ -56,6 +75,10 @@ final class StartCommand {
                 if (!awaitRecovery(node)) return;
             }
         }
+    }
+
+    private static void startPreloading() {
+        Thread.ofPlatform().name("preload").daemon().start(StartCommand::preloadClasses);
     }
 
     /// Preloads classes that the main thread will need soon, while it reads settings and opens the log directory.

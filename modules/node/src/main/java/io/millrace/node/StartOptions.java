@@ -57,6 +57,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     private static final String JSON = "--json";
     private static final List<String> WITHOUT_SETTING =
             List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER, AT, DRY_RUN, JSON);
+    static final String CONTAINER = "--container";
     static final String OBJECT_STORE = "--object-store";
 
     /// The listener of `--listen` and `--advertise`. Without `--insecure`, other machines can only reach the
@@ -127,6 +128,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
               --config FILE          A settings file, like Kafka's server.properties. May be repeated; the last wins.
               --set KEY=VALUE        One setting. May be repeated.
               --insecure             No TLS and no logins: everybody who can connect may do everything.
+              --container            The default command of the image: read KAFKA_* variables instead of
+                                     options; see docs/containers.md.
               --help                 Show this.
 
             Settings have Kafka's names; docs/configuration.md lists them. Options override --set, and --set files.
@@ -234,10 +237,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             settings = reader.read(new KafkaConfigProviders());
         }
         if (settings.problems().isEmpty()) return settings;
-        var messages = settings.problems().stream()
-                .map(StartupConfig.Problem::toString)
-                .toList();
-        throw StartupException.usage(String.join(System.lineSeparator() + "millrace: ", messages));
+        throw StartupException.ofSettings(settings.problems());
     }
 
     /// @param listener the name of the listener that `--listen` opens
@@ -361,6 +361,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     }
 
     private static StartupException unknownOption(String argument, String option) {
+        if (option.equals(CONTAINER))
+            return usageError(CONTAINER + " takes no value and no other options: use KAFKA_* variables;");
         if (!argument.startsWith("-")) {
             return usageError("'%s' is one argument too many; use --config for a settings file.".formatted(argument));
         }

@@ -11,7 +11,8 @@
 ///   help during startup: one starts the HTTP server, one preloads classes.
 ///
 /// Packages, each of which uses only those before it: `startup` (settings and data directory), `logging`, `token`
-/// (tokens of identity providers), `sso` (the console's login), `tls`, `partition`, `listener`, `cluster`, `http`.
+/// (tokens of identity providers), `sso` (the console's login), `tls`, `partition`, `listener`, `cluster`, `http`,
+/// `container` (the variables of the image).
 ///
 /// Read [NodeStartup] first, then [StartCommand]. [AotTraining] trains the JVM's ahead-of-time cache.
 @NullMarked

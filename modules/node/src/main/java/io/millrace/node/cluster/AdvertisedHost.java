@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Other machines often cannot resolve the host name of a new one. So a node that joins a cluster advertises the
 /// address from which it reaches the others. The first node of a cluster has only its host name. A node that has
 /// advertised its host name before continues to do so.
-final class AdvertisedHost {
+public final class AdvertisedHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdvertisedHost.class);
 
@@ -52,7 +52,8 @@ final class AdvertisedHost {
         }
     }
 
-    private static String hostName() {
+    /// The name of this machine.
+    public static String hostName() {
         try {
             return InetAddress.getLocalHost().getCanonicalHostName();
         } catch (IOException e) {

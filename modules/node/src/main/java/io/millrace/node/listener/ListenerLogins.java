@@ -86,10 +86,9 @@ public record ListenerLogins(
         try {
             return module.isEmpty() ? Map.of() : users(module, listener);
         } catch (IllegalArgumentException e) {
-            throw StartupException.usage(
-                    "listener %s: the login module of PLAIN (sasl.jaas.config) is invalid: %s"
-                            .formatted(listener, e.getMessage()),
-                    e);
+            // what the parser quotes may be a part of a password
+            throw StartupException.usage("listener %s: the login module of PLAIN (sasl.jaas.config) is invalid: %s"
+                    .formatted(listener, String.valueOf(e.getMessage()).replaceAll("(?s)'.*'", "'...'")));
         }
     }
 

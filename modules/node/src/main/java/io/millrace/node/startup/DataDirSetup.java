@@ -36,8 +36,7 @@ public final class DataDirSetup {
     /// Refuses a directory with data that is not from this program, or whose identity is lost. Writes nothing.
     public static void refuseOtherData(Path dir) throws StartupException {
         boolean hasIdentity = exists(dir, "meta.properties", "meta.properties.backup");
-        boolean isFromKafka = exists(dir, "meta.properties", "__cluster_metadata-0")
-                && !exists(dir, "cluster.key", ADDRESS_FILE, METADATA_DIR, "machine-run");
+        boolean isFromKafka = exists(dir, "meta.properties", "__cluster_metadata-0") && !hasNode(dir);
         if (isFromKafka)
             throw StartupException.of(
                     "%s is a data directory of Apache Kafka, and nothing was changed in it: choose another one with --data; `millrace link create` copies topics from the running Kafka cluster"
@@ -46,6 +45,11 @@ public final class DataDirSetup {
             throw StartupException.of(
                     "%s is missing, but the directory has the data of a node, and nothing was changed in it: restore this file from a backup, or choose another directory with --data"
                             .formatted(dir.resolve("meta.properties")));
+    }
+
+    /// Whether a node has used the directory.
+    public static boolean hasNode(Path dir) {
+        return exists(dir, ClusterKeyFile.FILE_NAME, ADDRESS_FILE, METADATA_DIR, "machine-run");
     }
 
     /// Refuses a changed order of the log directories: the main one, which has the identity of the node, comes

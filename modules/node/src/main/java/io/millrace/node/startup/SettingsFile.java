@@ -18,7 +18,14 @@ public final class SettingsFile {
     ///
     /// @throws StartupException when it cannot be read, with the reason
     public static String read(Path file) throws StartupException {
-        var subject = "--config: " + file.toAbsolutePath().normalize();
+        return read(file, "--config");
+    }
+
+    /// The same for a file that another option or a variable names.
+    ///
+    /// @param source what an error message begins with
+    public static String read(Path file, String source) throws StartupException {
+        var subject = source + ": " + file.toAbsolutePath().normalize();
         try {
             if (Files.isDirectory(file)) throw StartupException.usage(subject + " is a directory, not a file");
             if (Files.size(file) > MAX_BYTES) {

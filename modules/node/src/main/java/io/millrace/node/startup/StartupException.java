@@ -1,5 +1,7 @@
 package io.millrace.node.startup;
 
+import io.millrace.config.StartupConfig;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The node cannot start. The message is for the user: it says why, and what to do.
@@ -29,6 +31,12 @@ public final class StartupException extends Exception {
 
     public static StartupException usage(String message, Throwable cause) {
         return new StartupException(message, cause, true);
+    }
+
+    /// Settings are wrong (exit code 2); the message has a line for each problem.
+    public static StartupException ofSettings(List<StartupConfig.Problem> problems) {
+        var messages = problems.stream().map(StartupConfig.Problem::toString).toList();
+        return usage(String.join(System.lineSeparator() + "millrace: ", messages));
     }
 
     public boolean isUsage() {

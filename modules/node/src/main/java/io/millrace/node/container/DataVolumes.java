@@ -1,0 +1,134 @@
+package io.millrace.node.container;
+
+import io.millrace.config.ServerSettings;
+import io.millrace.node.startup.DataDirSetup;
+import io.millrace.node.startup.StartupException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Chooses the log directories, so that the data is in the volume that the user has mounted.
+final class DataVolumes {
+
+    private static final String OWN_DIRECTORY = "/var/lib/millrace";
+    private static final String LOG_DIRS = ServerSettings.LOG_DIRS.name();
+    private static final String LOG_DIR = ServerSettings.LOG_DIR.name();
+
+    /// Where Kafka's images and their examples keep data.
+    private static final List<String> KAFKA_DIRECTORIES =
+            List.of("/var/lib/kafka/data", "/bitnami/kafka/data", "/tmp/kraft-combined-logs", "/tmp/kafka-logs");
+
+    /// Mount points that are not meant for data: those of the engine, and of settings.
+    private static final Pattern NOT_FOR_DATA =
+            Pattern.compile("/|/(dev|proc|sys|etc|run|var/run)(/.*)?|.*/(config|conf|certs|secrets)");
+
+    private static final Pattern KAFKA_FILE = Pattern.compile("meta\\.properties|.*-offset-checkpoint|.+-\\d+");
+
+    private final Container container;
+    private final DraftSettings draft;
+    private final List<Path> volumes;
+
+    DataVolumes(Container container, DraftSettings draft) throws StartupException {
+        this.container = container;
+        this.draft = draft;
+        this.volumes = readVolumes(container);
+    }
+
+    /// Sets `log.dirs`, and returns the data directory.
+    Path choose() throws StartupException {
+        var setting = draft.has(LOG_DIRS) ? LOG_DIRS : LOG_DIR;
+        var configured = draft.items(setting).stream().map(container::file).toList();
+        var chosen = chooseAmong(configured, setting);
+        for (var directory : chosen) requireUsable(directory);
+        if (chosen.equals(configured)) draft.take(setting);
+        for (var name : List.of(LOG_DIRS, LOG_DIR))
+            draft.ignore(name, "the data is in the volume at " + chosen.getFirst());
+        draft.set(LOG_DIRS, chosen.stream().map(Path::toString).collect(Collectors.joining(",")));
+        for (var volume : volumes)
+            if (isMountedForData(volume) && chosen.stream().noneMatch(directory -> directory.startsWith(volume)))
+                draft.warn(
+                        "the volume at %s is not used: the data is in %s. KAFKA_LOG_DIRS chooses the directory of a new node"
+                                .formatted(volume, chosen.getFirst()));
+        if (volumes.stream().filter(chosen.getFirst()::startsWith).toList().equals(List.of(container.file("/tmp"))))
+            draft.warn("the data is in the volume at /tmp; without KAFKA_LOG_DIRS, a new node uses " + OWN_DIRECTORY);
+        return chosen.getFirst();
+    }
+
+    /// A directory that has the data of a node comes first: a new variable or volume must not hide that data.
+    private List<Path> chooseAmong(List<Path> configured, String setting) throws StartupException {
+        var candidates = new ArrayList<List<Path>>();
+        if (configured.stream().anyMatch(this::isInVolume)) {
+            if (!configured.stream().allMatch(this::isInVolume))
+                throw draft.refusal(setting, "only some of these directories are in a volume; mount a volume for each");
+            candidates.add(configured);
+        }
+        KAFKA_DIRECTORIES.stream()
+                .map(container::file)
+                .filter(directory ->
+                        volumes.stream().filter(this::isMountedForData).anyMatch(directory::startsWith))
+                .forEach(directory -> candidates.add(List.of(directory)));
+        candidates.add(List.of(container.file(OWN_DIRECTORY)));
+        return candidates.stream()
+                .filter(directories -> directories.stream().anyMatch(DataDirSetup::hasNode))
+                .findFirst()
+                .orElse(candidates.getFirst());
+    }
+
+    private boolean isInVolume(Path directory) {
+        return volumes.stream().anyMatch(directory::startsWith);
+    }
+
+    /// The engine mounts the image's own volume unasked, and a read-only root directory needs a `/tmp`.
+    private boolean isMountedForData(Path volume) {
+        return !volume.equals(container.file(OWN_DIRECTORY)) && !volume.equals(container.file("/tmp"));
+    }
+
+    private static void requireUsable(Path directory) throws StartupException {
+        // even a new subdirectory would keep Kafka from starting there again
+        if (hasKafkaData(directory))
+            throw StartupException.of(
+                    "%s has data of Apache Kafka, and nothing was changed in it: mount a new volume there; `millrace link create` copies topics from the running Kafka cluster"
+                            .formatted(directory));
+        var existing = directory;
+        while (!Files.exists(existing)) existing = existing.resolve("..").normalize();
+        if (!Files.isWritable(existing))
+            throw StartupException.of(
+                    "the node has no permission to write in %s: give the directory to the user of the container (chown 10001), or mount the volume at %s"
+                            .formatted(existing, OWN_DIRECTORY));
+    }
+
+    private static boolean hasKafkaData(Path directory) throws StartupException {
+        if (!Files.isDirectory(directory) || DataDirSetup.hasNode(directory)) return false;
+        try (var files = Files.list(directory)) {
+            return files.anyMatch(
+                    file -> KAFKA_FILE.matcher(file.getFileName().toString()).matches());
+        } catch (IOException e) {
+            throw new StartupException(
+                    directory + " cannot be read: give the directory to the user of the container (chown 10001)", e);
+        }
+    }
+
+    private static List<Path> readVolumes(Container container) throws StartupException {
+        var file = container.file("/proc/self/mounts");
+        try {
+            // each line has the device, the mount point, the type, and more
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.split(" ", -1))
+                    .filter(fields -> !NOT_FOR_DATA.matcher(fields[1]).matches())
+                    .filter(fields -> !(fields[1].equals("/tmp") && fields[2].equals("tmpfs")))
+                    .map(fields -> container.file(fields[1].translateEscapes()))
+                    .filter(Files::isDirectory)
+                    .distinct()
+                    .toList();
+        } catch (IOException e) {
+            throw new StartupException(
+                    file + " cannot be read, so the volumes are unknown: use `start --data DIR` instead", e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.millrace.node.container;
+
+import static io.millrace.node.container.FakeContainer.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.millrace.node.listener.ListenerLogins;
+import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.SystemClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ContainerSecurityTest {
+
+    private static final String OPEN = "KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092";
+    private static final String SASL = "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092";
+    private static final String JAAS = "KAFKA_OPTS=-Djava.security.auth.login.config=/jaas";
+
+    private final FakeContainer container;
+
+    ContainerSecurityTest(@TempDir Path root) throws IOException {
+        container = FakeContainer.in(root);
+    }
+
+    @Test
+    void clientsLogInOverTlsUnlessAVariableSaysOtherwise() throws Exception {
+        var settings = container.settings("KAFKA_NODE_ID=1", "ALLOW_PLAINTEXT_LISTENER=no");
+        assertEquals("SASL_SSL://0.0.0.0:9092", settings.get("listeners"));
+        assertEquals("SASL_SSL://localhost:9092", settings.get("advertised.listeners"));
+        assertFalse(settings.containsKey("insecure.ok"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OPEN, "MILLRACE_INSECURE=true", "ALLOW_PLAINTEXT_LISTENER=yes"})
+    void anOpenListenerIsLoggedWithTheVariableThatAskedForIt(String variable) throws Exception {
+        assertContains(
+                "PLAINTEXT://0.0.0.0:9092 connects without a login, as " + variable.split("=", 2)[0],
+                container.log(variable));
+    }
+
+    @Test
+    void openListenersCanBeForbidden() throws Exception {
+        assertContains("without encryption", container.refusal(OPEN, "MILLRACE_INSECURE=false"));
+    }
+
+    @Test
+    void aVolumeThatWasCreatedWithoutLoginsStaysOnLoopback() throws Exception {
+        container.writeNodeData();
+        assertEquals(Set.of("log.dirs"), container.settings().keySet());
+        assertEquals(
+                "SASL_SSL://0.0.0.0:9092",
+                container.settings("MILLRACE_INSECURE=false").get("listeners"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_PRINCIPAL_BUILDER_CLASS",
+                "KAFKA_CREATE_TOPIC_POLICY_CLASS_NAME",
+                "KAFKA_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_SERVER_CALLBACK_HANDLER_CLASS",
+                "KAFKA_LISTENER_NAME_OTHER_PLAIN_SASL_JAAS_CONFIG",
+                "KAFKA_LISTENER_NAME_PLAINTEXT_SSL_CLIENTAUTH",
+                "KAFKA_ATHORIZER_CLASS_NAME",
+                "KAFKA_SSL_CLIENT_AUTH",
+                "KAFKA_CLIENT_USERS"
+            })
+    void aRestrictionThatCannotBeAppliedStopsTheStart(String name) {
+        assertContains(name + ": this security setting cannot be applied", container.refusal(OPEN, name + "=required"));
+    }
+
+    @Test
+    void keyStoresAndTheirPasswordsAreInTheSecretsDirectory() throws Exception {
+        container.write("etc/kafka/secrets/word", "hunter2\n");
+        var settings = container.settings(
+                "KAFKA_LISTENERS=SSL://:9092",
+                "KAFKA_SSL_KEYSTORE_FILENAME=a.jks",
+                "KAFKA_SSL_KEYSTORE_CREDENTIALS=word");
+        assertEquals(container.path("etc/kafka/secrets/a.jks"), settings.get("ssl.keystore.location"));
+        assertEquals("hunter2", settings.get("ssl.keystore.password"));
+        assertFalse(container.refusal("KAFKA_SSL_KEY_CREDENTIALS=hunter2").contains("hunter2"));
+    }
+
+    @Test
+    void bitnamisTlsRequiresClientCertificatesByDefault() throws Exception {
+        container.mount("opt/bitnami/kafka/config/certs");
+        var settings = container.settings("KAFKA_CFG_LISTENERS=SSL://:9092", "KAFKA_CERTIFICATE_PASSWORD=hunter2");
+        assertEquals("required", settings.get("ssl.client.auth"));
+        assertEquals("hunter2", settings.get("ssl.truststore.password"));
+    }
+
+    @Test
+    void bitnamisUsersMayHaveAnyCharacters() throws Exception {
+        assertEquals(
+                Map.of("a@b", "x\"; \\y", "c", "12"),
+                passwords(SASL, "KAFKA_CLIENT_USERS=a@b,c", "KAFKA_CLIENT_PASSWORDS=x\"; \\y,12"));
+        assertContains("one password for each", container.refusal(SASL, "KAFKA_CLIENT_USERS=a"));
+    }
+
+    @Test
+    void usersAreReadFromTheJaasFile() throws Exception {
+        container.write(
+                "jaas",
+                "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_ada=\"x\"; };");
+        assertEquals(Map.of("ada", "x"), passwords(SASL, JAAS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {JAAS, "KAFKA_LISTENER_NAME_SASL_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG=M required user_ada=my hunter2;"
+            })
+    void aMalformedLoginModuleIsNotQuoted(String variable) throws Exception {
+        container.write("jaas", "KafkaServer { M hunter2; };");
+        for (Throwable e = assertThrows(StartupException.class, () -> passwords(SASL, variable));
+                e != null;
+                e = e.getCause())
+            assertFalse(e.toString().toLowerCase(Locale.ROOT).contains("hunter2"), e.toString());
+    }
+
+    private Map<String, String> passwords(String... variables) throws StartupException {
+        return ListenerLogins.read(container.setup(variables).settings().values(), "SASL_PLAINTEXT", new SystemClock())
+                .settings()
+                .passwords();
+    }
+}
