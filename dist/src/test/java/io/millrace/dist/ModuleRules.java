@@ -212,7 +212,9 @@ final class ModuleRules {
             Map.entry("com/google/re2j/", Set.of("coordinator", "registry/jsonschema/pattern")),
             Map.entry("org/eclipse/jetty/", Set.of("http/server")),
             Map.entry("io/prometheus/", Set.of("http")),
-            Map.entry("tools/jackson/", Set.of("json", "http/rest/message", "cli/records", "registry/jsonschema")),
+            Map.entry(
+                    "tools/jackson/",
+                    Set.of("json", "http/rest/message", "cli/records", "registry/jsonschema", "dist/packaging")),
             Map.entry("org/apache/avro/", Set.of("registry/avro")),
             Map.entry("com/google/protobuf/", Set.of("registry/protobuf")),
             Map.entry("com/squareup/", Set.of("registry/protobuf")),

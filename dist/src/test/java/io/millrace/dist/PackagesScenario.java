@@ -48,6 +48,16 @@ class PackagesScenario {
     }
 
     @Test
+    void theDefaultCommandReplacesKafkasImage() throws Exception {
+        InstallationScript.run("python/default_command.py", image());
+    }
+
+    @Test
+    void theDockerfileGivesTheSameImage() throws Exception {
+        InstallationScript.run("sh/dockerfile", image());
+    }
+
+    @Test
     void nodesOfTheComposeFileRunWithTheImage() throws Exception {
         InstallationScript.assertYaml();
         InstallationScript.run("python/compose_file.py", image());

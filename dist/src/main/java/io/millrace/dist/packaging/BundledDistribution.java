@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// A distribution that needs no installed Java: it contains a runtime, and the start-up caches for it.
+/// A distribution that needs no installed Java: it contains a runtime, and may have start-up caches for it.
 final class BundledDistribution {
 
     /// What a node and the commands use of the JDK, and what operators need to look into a running node.
@@ -42,9 +43,10 @@ final class BundledDistribution {
     /// Makes it from a distribution without a runtime.
     ///
     /// @param home replaced if it is there
-    static void create(Path distribution, Path home) throws IOException, InterruptedException {
+    /// @param time of the files in the packages: start-up caches are valid only for jars with the same time
+    static void create(Path distribution, Path home, FileTime time) throws IOException, InterruptedException {
         deleteAll(home);
-        copy(distribution, home);
+        copy(distribution, home, time);
         var jdk = Path.of(System.getProperty("java.home"));
         Tool.run(
                 home,
@@ -57,6 +59,30 @@ final class BundledDistribution {
                 "zip-6",
                 "--output",
                 home.resolve("runtime").toString());
+        Files.createDirectory(home.resolve("aot"));
+    }
+
+    /// Adds the JVM's archive of its own classes. It saves less time than start-up caches, but is reproducible.
+    static void addJdkClassArchive(Path home) throws InterruptedException {
+        // the collector and the heap must not depend on the machine that builds
+        Tool.run(
+                home,
+                home.resolve("runtime/bin/java").toString(),
+                "-Xshare:dump",
+                "-Xlog:disable",
+                "-XX:+UseCompactObjectHeaders",
+                "-XX:+UseG1GC",
+                "-Xms128m",
+                "-Xmx128m");
+    }
+
+    static boolean hasStartupCaches(Path home) throws IOException {
+        try (var caches = Files.list(home.resolve("aot"))) {
+            return caches.findAny().isPresent();
+        }
+    }
+
+    static void addStartupCaches(Path home) throws IOException, InterruptedException {
         Tool.run(
                 home,
                 "env",
@@ -67,7 +93,7 @@ final class BundledDistribution {
         deleteTrainingLogs(home.resolve("aot"));
     }
 
-    private static void copy(Path distribution, Path home) throws IOException {
+    private static void copy(Path distribution, Path home, FileTime time) throws IOException {
         Files.createDirectories(home);
         try (var files = Files.walk(distribution)) {
             for (var file : files.toList()) {
@@ -75,6 +101,7 @@ final class BundledDistribution {
                 if (relative.toString().isEmpty()
                         || LEFT_OUT.contains(relative.getName(0).toString())) continue;
                 Files.copy(file, home.resolve(relative), StandardCopyOption.COPY_ATTRIBUTES);
+                Files.setLastModifiedTime(home.resolve(relative), time);
             }
         }
     }

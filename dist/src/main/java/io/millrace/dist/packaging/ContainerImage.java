@@ -8,10 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
@@ -29,6 +26,16 @@ final class ContainerImage {
     private static final String HOME = "opt/millrace";
     private static final String DATA = "var/lib/millrace";
 
+    /// Where Compose files for Kafka mount volumes. A new volume gets the owner of the directory in the image.
+    private static final List<String> KAFKA_MOUNT_POINTS = List.of(
+            "bitnami",
+            "bitnami/kafka",
+            "bitnami/kafka/data",
+            "tmp/kafka-logs",
+            "tmp/kraft-combined-logs",
+            "var/lib/kafka",
+            "var/lib/kafka/data");
+
     /// @param file     compressed, named by `digest`
     /// @param digest   the SHA-256 of the file
     /// @param contents the SHA-256 of the uncompressed archive
@@ -36,13 +43,15 @@ final class ContainerImage {
 
     private final Path distribution;
     private final Path work;
-    private final FileTime now = FileTime.fromMillis(System.currentTimeMillis());
+    private final FileTime time;
 
     /// @param distribution with a Java runtime
     /// @param work         an empty directory for temporary files
-    ContainerImage(Path distribution, Path work) {
+    /// @param time         the modification time of all files
+    ContainerImage(Path distribution, Path work, FileTime time) {
         this.distribution = distribution;
         this.work = work;
+        this.time = time;
     }
 
     /// Writes `millrace-VERSION-image.tar`.
@@ -51,10 +60,10 @@ final class ContainerImage {
         var layers = List.of(layer(system()), layer(runtime()), layer(program()));
         var config = config(version, layers).getBytes(UTF_8);
         var manifest = manifest(config, layers).getBytes(UTF_8);
-        var files = new PackageFiles(now);
+        var files = new PackageFiles(time);
         for (var layer : layers) files.copy(layer.file(), blob(layer.digest()));
-        files.text(blob(sha256(config)), new String(config, UTF_8));
-        files.text(blob(sha256(manifest)), new String(manifest, UTF_8));
+        files.text(blob(Sha256.of(config)), new String(config, UTF_8));
+        files.text(blob(Sha256.of(manifest)), new String(manifest, UTF_8));
         files.text("oci-layout", "{\"imageLayoutVersion\":\"1.0.0\"}");
         files.text("index.json", index(version, manifest));
         files.text("manifest.json", dockerManifest(version, config, layers));
@@ -67,7 +76,7 @@ final class ContainerImage {
 
     /// The C library, a shell, and the user.
     private PackageFiles system() throws IOException, InterruptedException {
-        var files = new PackageFiles(now);
+        var files = new PackageFiles(time);
         DebianLibraries.addTo(files, work);
         files.text("etc/passwd", """
                 root:x:0:0:root:/root:/bin/sh
@@ -80,17 +89,18 @@ final class ContainerImage {
         files.text("etc/nsswitch.conf", "hosts: files dns\n");
         files.directory("tmp", 01777, 0);
         files.directory(DATA, 0750, USER);
+        for (var path : KAFKA_MOUNT_POINTS) files.directory(path, 0755, USER);
         return files;
     }
 
     private PackageFiles runtime() throws IOException {
-        var files = new PackageFiles(now);
+        var files = new PackageFiles(time);
         files.copy(distribution.resolve("runtime"), HOME + "/runtime");
         return files;
     }
 
     private PackageFiles program() throws IOException {
-        var files = new PackageFiles(now);
+        var files = new PackageFiles(time);
         for (var name : List.of("LICENSE", "NOTICE", "aot", "bin", "lib"))
             files.copy(distribution.resolve(name), HOME + "/" + name);
         files.link("usr/bin/millrace", "/" + HOME + "/bin/millrace");
@@ -99,17 +109,17 @@ final class ContainerImage {
 
     private Layer layer(PackageFiles files) throws IOException {
         var file = Files.createTempFile(work, "layer", ".tar.gz");
-        var compressed = sha256();
-        var contents = sha256();
+        var compressed = Sha256.newDigest();
+        var contents = Sha256.newDigest();
         try (var out = new DigestOutputStream(new BufferedOutputStream(Files.newOutputStream(file)), compressed);
                 var gzip = new GZIPOutputStream(out);
                 var tar = new DigestOutputStream(gzip, contents)) {
             files.writeTar(tar, "");
         }
-        return new Layer(file, Files.size(file), hex(compressed), hex(contents));
+        return new Layer(file, Files.size(file), Sha256.finish(compressed), Sha256.finish(contents));
     }
 
-    private String config(String version, List<Layer> layers) {
+    private String config(String version, List<Layer> layers) throws IOException {
         return """
                 {
                   "created": "%s",
@@ -117,9 +127,9 @@ final class ContainerImage {
                   "os": "linux",
                   "config": {
                     "User": "%d:%d",
-                    "Env": ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"],
+                    "Env": ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"%s],
                     "Entrypoint": ["/usr/bin/millrace"],
-                    "Cmd": ["start", "--data", "/%s"],
+                    "Cmd": ["start", "--container"],
                     "WorkingDir": "/%s",
                     "Volumes": {"/%s": {}},
                     "ExposedPorts": {"9092/tcp": {}, "9093/tcp": {}, "9644/tcp": {}},
@@ -140,11 +150,12 @@ final class ContainerImage {
                   "rootfs": {"type": "layers", "diff_ids": [%s]}
                 }
                 """.formatted(
-                        Instant.ofEpochSecond(now.toMillis() / 1_000),
+                        Instant.ofEpochSecond(time.toMillis() / 1_000),
                         Architecture.current().imageName(),
                         USER,
                         USER,
-                        DATA,
+                        // a container would create the caches in its volume, within the memory limit of the node
+                        BundledDistribution.hasStartupCaches(distribution) ? "" : ", \"MILLRACE_AOT=off\"",
                         DATA,
                         DATA,
                         version,
@@ -162,7 +173,7 @@ final class ContainerImage {
                   "layers": [%s]
                 }
                 """.formatted(
-                        descriptor("application/vnd.oci.image.config.v1+json", sha256(config), config.length),
+                        descriptor("application/vnd.oci.image.config.v1+json", Sha256.of(config), config.length),
                         layers.stream()
                                 .map(layer -> descriptor(
                                         "application/vnd.oci.image.layer.v1.tar+gzip", layer.digest(), layer.size()))
@@ -187,37 +198,19 @@ final class ContainerImage {
                     }
                   }]
                 }
-                """.formatted(sha256(manifest), manifest.length, version, version);
+                """.formatted(Sha256.of(manifest), manifest.length, version, version);
     }
 
     private static String dockerManifest(String version, byte[] config, List<Layer> layers) {
         return """
                 [{"Config": "%s", "RepoTags": ["millrace:%s"], "Layers": [%s]}]
                 """.formatted(
-                blob(sha256(config)),
+                blob(Sha256.of(config)),
                 version,
                 layers.stream().map(layer -> "\"" + blob(layer.digest()) + "\"").collect(Collectors.joining(", ")));
     }
 
     private static String blob(String digest) {
         return "blobs/sha256/" + digest;
-    }
-
-    private static String sha256(byte[] content) {
-        var digest = sha256();
-        digest.update(content);
-        return hex(digest);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has it", e);
-        }
-    }
-
-    private static String hex(MessageDigest digest) {
-        return HexFormat.of().formatHex(digest.digest());
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.dist.BuildException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /// What a container image needs besides Millrace: the C library and a shell, from packages of the Debian or Ubuntu
@@ -14,6 +15,11 @@ final class DebianLibraries {
 
     /// The only locale, so that names of files are UTF-8.
     private static final String LOCALE = "usr/lib/locale/C.utf8";
+
+    /// A package of which the image has files.
+    ///
+    /// @param vendor `debian` or `ubuntu`
+    record Source(String vendor, String name, String version) {}
 
     private DebianLibraries() {}
 
@@ -37,6 +43,18 @@ final class DebianLibraries {
         files.copy(busybox, "bin/busybox");
         for (var applet : Tool.output(busybox.toString(), "--list").lines().toList())
             if (!applet.equals("busybox")) files.link("bin/" + applet, "busybox");
+    }
+
+    /// The packages that [#addTo] has downloaded into `work`.
+    static List<Source> sources(Path work) throws IOException, InterruptedException {
+        var vendor = Tool.output("sh", "-c", ". /etc/os-release && echo $ID").strip();
+        var sources = new ArrayList<Source>();
+        for (var name : PACKAGES) {
+            var version =
+                    Tool.output("dpkg-deb", "--field", downloaded(work, name).toString(), "Version");
+            sources.add(new Source(vendor, name, version.strip()));
+        }
+        return sources;
     }
 
     private static Path downloaded(Path work, String name) throws IOException {

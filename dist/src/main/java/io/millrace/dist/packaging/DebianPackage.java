@@ -26,13 +26,15 @@ final class DebianPackage {
 
     private final Path distribution;
     private final Path templates;
-    private final FileTime now = FileTime.fromMillis(System.currentTimeMillis());
+    private final FileTime time;
 
     /// @param distribution with a Java runtime
     /// @param templates    the directory `debian`
-    DebianPackage(Path distribution, Path templates) {
+    /// @param time         the modification time of all files
+    DebianPackage(Path distribution, Path templates, FileTime time) {
         this.distribution = distribution;
         this.templates = templates;
+        this.time = time;
     }
 
     /// Writes `millrace_VERSION_ARCHITECTURE.deb`.
@@ -57,7 +59,7 @@ final class DebianPackage {
     }
 
     private PackageFiles files() throws IOException {
-        var files = new PackageFiles(now);
+        var files = new PackageFiles(time);
         for (var name : List.of("aot", "bin", "lib", "runtime"))
             files.copy(distribution.resolve(name), HOME + "/" + name);
         files.link("usr/bin/millrace", "../lib/millrace/bin/millrace");
@@ -74,7 +76,7 @@ final class DebianPackage {
     }
 
     private byte[] control(String version, String architecture, long sizeBytes) throws IOException {
-        var control = new PackageFiles(now);
+        var control = new PackageFiles(time);
         control.text("control", """
                 Package: millrace
                 Version: %s
@@ -106,6 +108,6 @@ final class DebianPackage {
     }
 
     private ArArchiveEntry entry(String name, long size) {
-        return new ArArchiveEntry(name, size, 0, 0, 0100644, now.toMillis() / 1_000);
+        return new ArArchiveEntry(name, size, 0, 0, 0100644, time.toMillis() / 1_000);
     }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Map;
@@ -38,19 +37,19 @@ final class PackageFiles {
 
     private record Copy(Path source) implements Content {}
 
-    private record Entry(Content content, int mode, int owner, FileTime modified) {}
+    private record Entry(Content content, int mode, int owner) {}
 
     /// In this order, a directory comes before its files.
     private final Map<String, Entry> entries = new TreeMap<>();
 
-    private final FileTime now;
+    private final FileTime time;
 
-    /// @param now the modification time of what is not copied from a file
-    PackageFiles(FileTime now) {
-        this.now = now;
+    /// @param time the modification time of all files
+    PackageFiles(FileTime time) {
+        this.time = time;
     }
 
-    /// Copies a file or a whole directory. Modification times stay: start-up caches are valid only with them.
+    /// Copies a file or a whole directory.
     void copy(Path source, String path) throws IOException {
         try (var files = Files.walk(source)) {
             for (var file : files.toList()) {
@@ -61,30 +60,29 @@ final class PackageFiles {
     }
 
     private void add(Path file, String path) throws IOException {
-        var modified = Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS);
         if (Files.isSymbolicLink(file)) {
-            put(path, new Entry(new Link(Files.readSymbolicLink(file).toString()), 0777, 0, modified));
+            put(path, new Entry(new Link(Files.readSymbolicLink(file).toString()), 0777, 0));
         } else if (Files.isDirectory(file)) {
-            put(path, new Entry(new Directory(), DIRECTORY_MODE, 0, now));
+            put(path, new Entry(new Directory(), DIRECTORY_MODE, 0));
         } else {
-            put(path, new Entry(new Copy(file), Files.isExecutable(file) ? PROGRAM_MODE : FILE_MODE, 0, modified));
+            put(path, new Entry(new Copy(file), Files.isExecutable(file) ? PROGRAM_MODE : FILE_MODE, 0));
         }
     }
 
     void directory(String path, int mode, int owner) {
-        put(path, new Entry(new Directory(), mode, owner, now));
+        put(path, new Entry(new Directory(), mode, owner));
     }
 
     void link(String path, String target) {
-        put(path, new Entry(new Link(target), 0777, 0, now));
+        put(path, new Entry(new Link(target), 0777, 0));
     }
 
     void text(String path, String text) {
-        put(path, new Entry(new Text(text), FILE_MODE, 0, now));
+        put(path, new Entry(new Text(text), FILE_MODE, 0));
     }
 
     void program(String path, String text) {
-        put(path, new Entry(new Text(text), PROGRAM_MODE, 0, now));
+        put(path, new Entry(new Text(text), PROGRAM_MODE, 0));
     }
 
     private void put(String path, Entry entry) {
@@ -119,7 +117,7 @@ final class PackageFiles {
         }
     }
 
-    private static void write(String path, Entry entry, TarArchiveOutputStream tar) throws IOException {
+    private void write(String path, Entry entry, TarArchiveOutputStream tar) throws IOException {
         var header = switch (entry.content()) {
             case Directory _ -> new TarArchiveEntry(path + "/");
             case Link link -> {
@@ -133,7 +131,7 @@ final class PackageFiles {
         header.setMode(entry.mode());
         header.setIds(entry.owner(), entry.owner());
         // whole seconds, which every reader of tar archives restores exactly
-        header.setModTime(entry.modified().toMillis() / 1_000 * 1_000);
+        header.setModTime(time.toMillis() / 1_000 * 1_000);
         tar.putArchiveEntry(header);
         if (entry.content() instanceof Text text) tar.write(text.bytes());
         if (entry.content() instanceof Copy copy) Files.copy(copy.source(), tar);

@@ -1,5 +1,6 @@
 package io.millrace.node.container;
 
+import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.KafkaSettingNotes;
 import io.millrace.config.Listeners;
@@ -7,7 +8,6 @@ import io.millrace.config.SaslSettings;
 import io.millrace.config.SettingRegistry;
 import io.millrace.config.TlsSettings;
 import io.millrace.node.startup.StartupException;
-import java.util.Objects;
 import java.util.regex.Pattern;
 
 /// Removes the settings that have no effect here, and says why. A setting that would restrict clients is refused
@@ -89,8 +89,8 @@ final class UnusedSettings {
 
     private void removeUnknown(SettingRegistry.Unknown unknown) throws StartupException {
         var name = unknown.name();
-        var meaning = name + " " + Objects.requireNonNullElse(unknown.nearest(), "");
-        if (ABOUT_SECURITY.matcher(meaning).find()
+        boolean isAboutSecurity = ABOUT_SECURITY.matcher(name).find() || AccessSettings.AUTHORIZER.name().equals(unknown.nearest());
+        if (isAboutSecurity
                 && !NOT_ABOUT_CLIENTS.matcher(name).find()) throw refusal(name, explain(unknown));
         draft.ignore(name, explain(unknown));
     }
@@ -105,7 +105,7 @@ final class UnusedSettings {
             case "create.topics" -> "create topics with `millrace topic create` or `millrace apply`";
             case "client.users", "client.passwords" -> "no listener has SASL";
             case "tls.type", "tls.client.auth" -> "no listener uses certificates in /opt/bitnami/kafka/config/certs";
-            default -> "it " + unknown.reason();
+            default -> KafkaSettingNotes.of(name).orElse("it " + unknown.reason());
         };
     }
 
