@@ -48,6 +48,8 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Maven on a JDK 25 selects no toolchain, and the java on the PATH may be another. -->
+    <jdk25.java>${java.home}/bin/java</jdk25.java>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <kafka.version>4.4.0</kafka.version>
@@ -300,7 +302,10 @@
            start-up cache halves its time. -->
       <id>forked-compiler</id>
       <activation><jdk>!25</jdk></activation>
-      <properties><javac.cache>${maven.multiModuleProjectDirectory}/target/javac.aot</javac.cache></properties>
+      <properties>
+        <jdk25.java>java</jdk25.java>
+        <javac.cache>${maven.multiModuleProjectDirectory}/target/javac.aot</javac.cache>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -154,7 +154,7 @@
                 <phase>package</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${jdk25.java}</executable>
                   <classpathScope>compile</classpathScope>
                   <arguments>
                     <argument>-classpath</argument>

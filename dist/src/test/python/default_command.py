@@ -109,7 +109,7 @@ def variables_define_users_and_the_data_is_in_kafkas_volume(engine):
         "KAFKA_CFG_SASL_ENABLED_MECHANISMS": "PLAIN",
         # the shell drops a variable with such a name
         "KAFKA_CFG_LISTENER_NAME_MY-APPS_PLAIN_SASL_JAAS_CONFIG":
-            'org.apache.kafka.common.security.plain.PlainLoginModule required\n user_ada="hunter2";',
+            'org.apache.kafka.common.security.plain.PlainLoginModule required \\\n user_ada="hunter2";',
     }, ["/bitnami"])
     engine.publish(9292, node, 9292)
     start(node)

@@ -1,6 +1,7 @@
 package io.millrace.node.container;
 
 import io.millrace.config.PropertiesParser;
+import io.millrace.config.SettingRegistry;
 import io.millrace.node.startup.SettingsFile;
 import io.millrace.node.startup.StartupException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads settings as Kafka's images do: `KAFKA_CFG_*` overrides `KAFKA_*`, and both override a mounted
 /// `server.properties`.
@@ -20,7 +22,7 @@ final class KafkaVariables {
     private static final String BITNAMI_PREFIX = "KAFKA_CFG_";
 
     /// The shell of the launcher drops variables whose names have hyphens or dots. The launcher passes them on in
-    /// this variable, a `NAME=VALUE` in each line.
+    /// this variable, a `NAME=VALUE` in each line, with a carriage return for each line break of a value.
     private static final String DROPPED_BY_SHELL = "MILLRACE_KAFKA_VARIABLES";
 
     private static final List<String> CONFIG_DIRECTORIES = List.of(
@@ -47,7 +49,8 @@ final class KafkaVariables {
         variables(container).forEach((variable, value) -> {
             var name = settingName(variable);
             draft.ignore(name, variable + " overrides it");
-            draft.set(name, value, variable);
+            boolean isProperty = SettingRegistry.findForServer(name) instanceof SettingRegistry.Known;
+            draft.set(name, isProperty ? unescape(value) : value, variable);
         });
         container.variable("CLUSTER_ID").ifPresent(id -> draft.set("cluster.id", id, "CLUSTER_ID"));
         return draft;
@@ -59,8 +62,8 @@ final class KafkaVariables {
                 new TreeMap<String, String>(Comparator.comparing((String name) -> name.startsWith(BITNAMI_PREFIX))
                         .thenComparing(Comparator.naturalOrder()));
         container.variable(DROPPED_BY_SHELL).stream()
-                .flatMap(String::lines)
-                .map(line -> line.split("=", 2))
+                .flatMap(lines -> Stream.of(lines.split("\n", -1)))
+                .map(line -> line.replace('\r', '\n').split("=", 2))
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> variables.put(parts[0], parts[1]));
         variables.putAll(container.environment());
@@ -81,6 +84,13 @@ final class KafkaVariables {
                 .replace('_', '.')
                 .replace("...", "-")
                 .replace("..", "_");
+    }
+
+    /// Kafka's images write the values into a property file, so a backslash continues a line or begins an escape.
+    private static String unescape(String value) {
+        var property = "name=" + value.replaceAll("(?<!\\\\)\n", "\\\\n");
+        var entries = PropertiesParser.parse(property).entries();
+        return entries.size() == 1 ? entries.getFirst().value() : value;
     }
 
     /// The source of a setting is its line: in a malformed file, a part of a password may look like a name.

@@ -89,9 +89,9 @@ final class UnusedSettings {
 
     private void removeUnknown(SettingRegistry.Unknown unknown) throws StartupException {
         var name = unknown.name();
-        boolean isAboutSecurity = ABOUT_SECURITY.matcher(name).find() || AccessSettings.AUTHORIZER.name().equals(unknown.nearest());
-        if (isAboutSecurity
-                && !NOT_ABOUT_CLIENTS.matcher(name).find()) throw refusal(name, explain(unknown));
+        boolean isAboutSecurity = ABOUT_SECURITY.matcher(name).find()
+                || AccessSettings.AUTHORIZER.name().equals(unknown.nearest());
+        if (isAboutSecurity && !NOT_ABOUT_CLIENTS.matcher(name).find()) throw refusal(name, explain(unknown));
         draft.ignore(name, explain(unknown));
     }
 

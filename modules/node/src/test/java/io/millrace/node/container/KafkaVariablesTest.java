@@ -20,6 +20,12 @@ class KafkaVariablesTest {
     }
 
     @Test
+    void backslashesMeanWhatTheyMeanInAPropertyFile() throws Exception {
+        var settings = container.settings("KAFKA_SUPER_USERS=User:a\\\\b;\\\n  User:c;\nUser:d");
+        assertEquals("User:a\\b;User:c;\nUser:d", settings.get("super.users"));
+    }
+
+    @Test
     void bitnamisVariablesOverrideOthersAndBothOverrideTheFile() throws Exception {
         container.write(
                 "mnt/shared/config/server.properties", "num.partitions=2\nbroker.rack=a\nlog.retention.hours=5");
