@@ -38,6 +38,10 @@ final class UnusedSettings {
 
     /// Removes the names that mean nothing to a node.
     void removeUnsupported() throws StartupException {
+        // a setting of clients, which Apache's examples give to brokers too
+        for (var listener : listeners.forClients())
+            if (listener.protocol().name().equals(draft.text("security.protocol")))
+                draft.ignore("security.protocol", "each listener has its own protocol");
         for (var name : draft.names()) {
             if (name.startsWith("config.providers")) continue;
             if (listeners.isForController(name)) {

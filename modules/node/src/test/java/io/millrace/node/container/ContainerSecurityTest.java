@@ -47,6 +47,13 @@ class ContainerSecurityTest {
     }
 
     @Test
+    void aSecurityProtocolMustBeThatOfAListener() throws Exception {
+        var variable = "KAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT";
+        assertContains("KAFKA_SECURITY_PROTOCOL has no effect", container.log(SASL, variable));
+        assertContains("cannot be applied", container.refusal(OPEN, variable));
+    }
+
+    @Test
     void openListenersCanBeForbidden() throws Exception {
         assertContains("without encryption", container.refusal(OPEN, "MILLRACE_INSECURE=false"));
     }
