@@ -12,7 +12,7 @@ RUN apt-get -qq update \
 WORKDIR /archive
 RUN tar xf /source/dist/target/packages/millrace-*-image.tar \
     && mkdir /image \
-    && for layer in $(jq -r '.[0].Layers[]' manifest.json); do tar xf "$layer" --numeric-owner -C /image || exit; done
+    && for layer in $(jq -r '.[0].Layers[]' manifest.json); do tar xzf "$layer" --numeric-owner -C /image || exit; done
 
 FROM scratch
 COPY --from=build /image/ /

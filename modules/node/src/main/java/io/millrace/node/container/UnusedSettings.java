@@ -73,10 +73,10 @@ final class UnusedSettings {
 
     /// The HTTP port takes tokens also if no listener has SASL.
     private static boolean isForHttp(String name, ConfigValues values) {
-        return name.startsWith(ContainerListeners.prefixOf(TlsSettings.HTTP))
-                || (name.startsWith("sasl.")
-                        && TlsSettings.get(values, TlsSettings.HTTP, SaslSettings.MECHANISMS)
-                                .contains(SaslSettings.OAUTHBEARER));
+        if (name.startsWith(ContainerListeners.prefixOf(TlsSettings.HTTP))) return true;
+        var mechanisms = TlsSettings.get(values, TlsSettings.HTTP, SaslSettings.MECHANISMS);
+        boolean takesTokens = mechanisms.contains(SaslSettings.OAUTHBEARER) || values.isSet("http.oidc.issuer");
+        return takesTokens && name.startsWith("sasl.");
     }
 
     private void removeAccepted(SettingRegistry.Accepted accepted) throws StartupException {

@@ -54,6 +54,17 @@ class ContainerSecurityTest {
     }
 
     @Test
+    void singleSignOnKeepsItsSettingsWithoutSasl() throws Exception {
+        var settings = container.settings(
+                OPEN,
+                "KAFKA_HTTP_OIDC_ISSUER=https://localhost/realm",
+                "KAFKA_HTTP_OIDC_CLIENT_ID=millrace",
+                "KAFKA_HTTP_OIDC_REDIRECT_URL=https://localhost/",
+                "KAFKA_SASL_OAUTHBEARER_SUB_CLAIM_NAME=email");
+        assertEquals("email", settings.get("sasl.oauthbearer.sub.claim.name"));
+    }
+
+    @Test
     void openListenersCanBeForbidden() throws Exception {
         assertContains("without encryption", container.refusal(OPEN, "MILLRACE_INSECURE=false"));
     }
