@@ -109,6 +109,9 @@ final class ControllerLocator {
     /// @param responder the node that responded
     /// @param leader    the controller that it named, possibly itself; or [#UNKNOWN]
     void onResponse(int responder, int leader) {
+        // A deposed controller that was paused still names itself. The controller sends no requests, so nothing
+        // would correct that, and it would refer all nodes to its predecessor.
+        if (controllerId == self && isRaftLeader.getAsBoolean()) return;
         if (leader == responder) {
             controllerId = responder;
         } else {

@@ -52,6 +52,17 @@ class ControllerLocatorTest {
     }
 
     @Test
+    void aLateResponseOfItsPredecessorDoesNotReplaceTheController() {
+        locator.onLeaderElected(1);
+        locator.onResponse(2, 2);
+        assertEquals(1, locator.controllerId());
+
+        isRaftLeader = false;
+        locator.onResponse(2, 2);
+        assertEquals(2, locator.controllerId());
+    }
+
+    @Test
     void aNodeMaySupportALevelUntilItSaysOtherwise() {
         assertTrue(locator.maySupport(2, ClusterLevel.NEWEST));
         locator.onMaxLevel(2, ClusterLevel.INITIAL.number());
