@@ -31,7 +31,7 @@ public record ContainerSetup(StartupConfig settings, JoinOptions joinOptions, Li
                     + " from outside, set MILLRACE_INSECURE=false (TLS and logins) or MILLRACE_INSECURE=true");
         } else {
             listeners.configure(dataDir, discovery.hasOtherNodes());
-            joinOptions = discovery.configure(DataDirSetup.hasNode(dataDir));
+            joinOptions = discovery.configure(DataDirSetup.hasIdentity(dataDir));
         }
         new ImageCertificates(container, draft).configure(listeners.forClients(), dataDir);
         new ImageUsers(container, draft).configure(listeners.forClients());

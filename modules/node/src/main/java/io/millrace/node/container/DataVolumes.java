@@ -44,7 +44,9 @@ final class DataVolumes {
         var setting = draft.has(LOG_DIRS) ? LOG_DIRS : LOG_DIR;
         var configured = draft.items(setting).stream().map(container::file).toList();
         var chosen = chooseAmong(configured, setting);
-        for (var directory : chosen) requireUsable(directory);
+        // an existing node recognizes its other directories by their identity, and starts without a failed disk
+        var checked = DataDirSetup.hasNode(chosen.getFirst()) ? List.of(chosen.getFirst()) : chosen;
+        for (var directory : checked) requireUsable(directory);
         if (chosen.equals(configured)) draft.take(setting);
         for (var name : List.of(LOG_DIRS, LOG_DIR))
             draft.ignore(name, "the data is in the volume at " + chosen.getFirst());

@@ -35,16 +35,20 @@ public final class DataDirSetup {
 
     /// Refuses a directory with data that is not from this program, or whose identity is lost. Writes nothing.
     public static void refuseOtherData(Path dir) throws StartupException {
-        boolean hasIdentity = exists(dir, "meta.properties", "meta.properties.backup");
         boolean isFromKafka = exists(dir, "meta.properties", "__cluster_metadata-0") && !hasNode(dir);
         if (isFromKafka)
             throw StartupException.of(
                     "%s is a data directory of Apache Kafka, and nothing was changed in it: choose another one with --data; `millrace link create` copies topics from the running Kafka cluster"
                             .formatted(dir));
-        if (!hasIdentity && exists(dir, METADATA_DIR))
+        if (!hasIdentity(dir) && exists(dir, METADATA_DIR))
             throw StartupException.of(
                     "%s is missing, but the directory has the data of a node, and nothing was changed in it: restore this file from a backup, or choose another directory with --data"
                             .formatted(dir.resolve("meta.properties")));
+    }
+
+    /// Whether the node of the directory has begun a cluster, or has finished joining.
+    public static boolean hasIdentity(Path dir) {
+        return exists(dir, "meta.properties", "meta.properties.backup");
     }
 
     /// Whether a node has used the directory.

@@ -43,6 +43,10 @@ class ClusterDiscoveryTest {
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var address = new HostPort(other.getInetAddress().getHostAddress(), other.getLocalPort());
             assertEquals(Optional.of(address), member(VOTERS + ",6@" + address, TOKEN, "KAFKA_NODE_ID=4"));
+
+            // an interrupted join leaves only the key
+            container.write("var/lib/millrace/cluster.key", "");
+            assertEquals(Optional.of(address), member(VOTERS + ",6@" + address, TOKEN, "KAFKA_NODE_ID=4"));
         }
     }
 

@@ -63,6 +63,14 @@ class DataVolumesTest {
     }
 
     @Test
+    void aDirectoryWhoseDiskHasFailedIsNotTakenForKafkas() throws Exception {
+        container.writeNodeData();
+        container.mount("disk");
+        container.write("disk/meta.properties", "");
+        assertContains(container.path("disk"), logDirs("KAFKA_LOG_DIRS=/var/lib/millrace,/disk"));
+    }
+
+    @Test
     void unknownVolumesDoNotCountAsNoVolumes() throws Exception {
         Files.delete(container.root().resolve("proc/self/mounts"));
         assertContains("the volumes are unknown", container.refusal());
