@@ -50,6 +50,27 @@ data:
     operator=millrace-operator
     password=$(printf '%s:%s' "$operator" "$MILLRACE_TOKEN" | sha256sum | cut -c1-64)
     login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
+    plain_users=listener.name.sasl_ssl.plain.sasl.jaas.config
+
+    # read_setting NAME FILE...: prints the last value in those property files that exist
+    read_setting() {
+      name=$1
+      shift
+      for file; do
+        [ ! -e "$file" ] || sed -n -e '/^[[:space:]]*[#!]/d' -e :join -e '/\\$/{N;s/\\\n[[:space:]]*//;bjoin' -e '}' \
+          -e "s/^[[:space:]]*$name *[=:] *//p" "$file"
+        echo
+      done | grep . | tail -n 1
+    }
+
+    # add_operator FILE...: prints the login module of PLAIN, with the users of the property files and the operator
+    add_operator() {
+      module=$(read_setting $plain_users "$@")
+      case ${module:="$login_module;"} in
+        *\;*) printf '%s user_%s="%s";\n' "${module%;*}" "$operator" "$password" ;;
+        *) echo "$plain_users must end with ';', so that $operator can be added to it" >&2 && return 2 ;;
+      esac
+    }
 
     # write_secret FILE: replaces the file with standard input
     write_secret() {
@@ -108,12 +129,10 @@ data:
     }
 
     configure_access() {
-      super_users="User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}"
-      if [ -e $legacy_settings ]; then
-        super_users=$super_users$(sed -n 's/^ *super\.users *= */;/p' $legacy_settings | tail -n 1)
-      fi
-      setting super.users "$super_users"
-      setting listener.name.sasl_ssl.plain.sasl.jaas.config "$login_module user_$operator=\"$password\";"
+      legacy_users=$(read_setting super.users $legacy_settings)
+      setting super.users "User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}${legacy_users:+;$legacy_users}"
+      module=$(add_operator $legacy_settings /etc/millrace/millrace.properties)
+      setting $plain_users "$module"
       write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}"
 
       authorizer=org.apache.kafka.metadata.authorizer.StandardAuthorizer
@@ -298,7 +317,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: 6d4f10d85095d5b2817720fc2018d8d9b2ff1adcd417b170c66ff7325ea6ef3f
+        checksum/settings: 7f9e5b345a0ae8b8b6e86deea62ca28865bbbee7aa5fdb200ec7b4d298544a5a
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.

@@ -2,6 +2,27 @@
 operator=millrace-operator
 password=$(printf '%s:%s' "$operator" "$MILLRACE_TOKEN" | sha256sum | cut -c1-64)
 login_module='org.apache.kafka.common.security.plain.PlainLoginModule required'
+plain_users=listener.name.sasl_ssl.plain.sasl.jaas.config
+
+# read_setting NAME FILE...: prints the last value in those property files that exist
+read_setting() {
+  name=$1
+  shift
+  for file; do
+    [ ! -e "$file" ] || sed -n -e '/^[[:space:]]*[#!]/d' -e :join -e '/\\$/{N;s/\\\n[[:space:]]*//;bjoin' -e '}' \
+      -e "s/^[[:space:]]*$name *[=:] *//p" "$file"
+    echo
+  done | grep . | tail -n 1
+}
+
+# add_operator FILE...: prints the login module of PLAIN, with the users of the property files and the operator
+add_operator() {
+  module=$(read_setting $plain_users "$@")
+  case ${module:="$login_module;"} in
+    *\;*) printf '%s user_%s="%s";\n' "${module%;*}" "$operator" "$password" ;;
+    *) echo "$plain_users must end with ';', so that $operator can be added to it" >&2 && return 2 ;;
+  esac
+}
 
 # write_secret FILE: replaces the file with standard input
 write_secret() {

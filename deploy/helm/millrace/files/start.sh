@@ -37,12 +37,10 @@ choose_security_defaults() {
 }
 
 configure_access() {
-  super_users="User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}"
-  if [ -e $legacy_settings ]; then
-    super_users=$super_users$(sed -n 's/^ *super\.users *= */;/p' $legacy_settings | tail -n 1)
-  fi
-  setting super.users "$super_users"
-  setting listener.name.sasl_ssl.plain.sasl.jaas.config "$login_module user_$operator=\"$password\";"
+  legacy_users=$(read_setting super.users $legacy_settings)
+  setting super.users "User:admin;User:$operator${SUPER_USERS:+;$SUPER_USERS}${legacy_users:+;$legacy_users}"
+  module=$(add_operator $legacy_settings /etc/millrace/millrace.properties)
+  setting $plain_users "$module"
   write_command_config "$POD.$NODES" "${CA_FILE:-$PWD/data/ca.pem}"
 
   authorizer=org.apache.kafka.metadata.authorizer.StandardAuthorizer

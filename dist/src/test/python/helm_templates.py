@@ -55,6 +55,19 @@ class ChartTest(unittest.TestCase):
         lines = objects["ConfigMap", "events-settings"]["data"]["millrace.properties"].splitlines()
         self.assertEqual(["a=604800000", "b=false", r"c=x\\y\nz"], lines[1:])
 
+    def test_the_operator_is_added_to_the_users_in_the_settings(self):
+        def login_module(settings):
+            script = 'MILLRACE_TOKEN=1; . "$0"; add_operator /missing /dev/stdin'
+            return run("busybox", "sh", "-euc", script, CHART / "files/login.sh", text=settings)
+
+        name = "listener.name.sasl_ssl.plain.sasl.jaas.config"
+        operator = ' user_millrace-operator="[0-9a-f]{64}";$'
+        self.assertRegex(login_module("# %s=M;" % name), "PlainLoginModule required" + operator)
+        self.assertRegex(login_module(name + ' = M required \\\n  user_ada="a;b";'),
+                         '^M required user_ada="a;b"' + operator)
+        with self.assertRaisesRegex(AssertionError, "must end with"):
+            login_module(name + "=${env:USERS}")
+
     def test_wrong_values_are_refused(self):
         for values, message in [
                 ({"brokers": {"replicsa": 3}}, "replicsa"),
