@@ -26,6 +26,7 @@ final class SafeStop {
     private final NodeDataDir node;
     private List<String> podsAhead = List.of();
     private String reported = "";
+    private boolean hasWarned;
 
     SafeStop(AdminCommand command, KubernetesApi api, NodeDataDir node) {
         this.command = command;
@@ -44,7 +45,7 @@ final class SafeStop {
                 if (api.ordinals(statefulSet)
                         .map(KubernetesApi.Ordinals::isEmpty)
                         .orElse(true)) return;
-                podsAhead = api.terminatingBefore(pod);
+                findPodsAhead(pod);
             } catch (CommandException e) {
                 // a refusal ends the wait, because uninstalling deletes the permissions
                 if (e.exitCode() != ExitCode.UNREACHABLE) throw e;
@@ -63,6 +64,16 @@ final class SafeStop {
                     throw new CommandException(ExitCode.FAILED, message, null, e);
                 report(message);
             }
+        }
+    }
+
+    /// Without the order of the pods, the state of the cluster still decides.
+    private void findPodsAhead(String pod) throws Exception {
+        try {
+            podsAhead = api.terminatingBefore(pod);
+        } catch (CommandException e) {
+            if (!hasWarned) command.note("unknown which other pods are stopping: " + e.getMessage());
+            hasWarned = true;
         }
     }
 
