@@ -45,6 +45,8 @@ data:
     # HTTP clients log in with a password or a token, and need no certificate.
     http.insecure.ok=true
     monitoring.listen=:9645
+    # The first pod may have lost its disk while the other pods are down. For a single node, set this to false.
+    cluster.await.second.node=true
   login.sh: |
     # Sourced by the other scripts. Commands in pods log in as a super user whose password is derived from the token.
     operator=millrace-operator
@@ -116,10 +118,11 @@ data:
     # cluster have data without the marker file, and its new nodes find the old ConfigMap.
     choose_security_defaults() {
       if [ ! -e data/meta.properties ] && [ ! -e $legacy_settings ]; then
-        touch secure-defaults
-        sync secure-defaults .
+        mkdir -p -m 700 data
+        touch data/secure-defaults
+        sync data/secure-defaults data .
       fi
-      if [ -e secure-defaults ]; then
+      if [ -e data/secure-defaults ]; then
         : "${ACLS:=enforced}" "${HTTPS:=enabled}"
       elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
         echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \
@@ -317,7 +320,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: 7f9e5b345a0ae8b8b6e86deea62ca28865bbbee7aa5fdb200ec7b4d298544a5a
+        checksum/settings: bc12e94c561a3cc239531f76b90d7e33441ae69f6ed5be9f4c9c3d69a56b5cc3
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.

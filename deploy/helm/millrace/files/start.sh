@@ -24,10 +24,11 @@ delete_removed_node() {
 # cluster have data without the marker file, and its new nodes find the old ConfigMap.
 choose_security_defaults() {
   if [ ! -e data/meta.properties ] && [ ! -e $legacy_settings ]; then
-    touch secure-defaults
-    sync secure-defaults .
+    mkdir -p -m 700 data
+    touch data/secure-defaults
+    sync data/secure-defaults data .
   fi
-  if [ -e secure-defaults ]; then
+  if [ -e data/secure-defaults ]; then
     : "${ACLS:=enforced}" "${HTTPS:=enabled}"
   elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
     echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \

@@ -9,6 +9,9 @@ data:
     object.store.{{ $name }}={{ $value }}
     {{- end }}
     {{- end }}
+    {{- if eq (add .Values.brokers.replicas .Values.controllers.replicas) 1 }}
+    cluster.await.second.node=false
+    {{- end }}
     {{- with .Values.settings }}
     {{- include "millrace.properties" . | trim | nindent 4 }}
     {{- end }}

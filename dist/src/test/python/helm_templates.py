@@ -55,6 +55,11 @@ class ChartTest(unittest.TestCase):
         lines = objects["ConfigMap", "events-settings"]["data"]["millrace.properties"].splitlines()
         self.assertEqual(["a=604800000", "b=false", r"c=x\\y\nz"], lines[1:])
 
+    def test_a_single_node_waits_for_no_second_node(self):
+        files = render({"brokers": {"replicas": 1}})["ConfigMap", "events-settings"]["data"]
+        self.assertIn("cluster.await.second.node=true", files["defaults.properties"])
+        self.assertIn("cluster.await.second.node=false", files["millrace.properties"])
+
     def test_the_operator_is_added_to_the_users_in_the_settings(self):
         def login_module(settings):
             script = 'MILLRACE_TOKEN=1; . "$0"; add_operator /missing /dev/stdin'

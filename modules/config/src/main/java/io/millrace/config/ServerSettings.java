@@ -107,6 +107,11 @@ public final class ServerSettings {
     public static final ConfigKey<String> CLUSTER_ADVERTISE = ConfigKey.ofString("cluster.advertise", "")
             .doc("The address that other nodes connect to, if it differs from cluster.listen.");
 
+    /// Not a Kafka setting.
+    public static final ConfigKey<Boolean> AWAIT_SECOND_NODE = ConfigKey.ofBoolean("cluster.await.second.node", false)
+            .doc("Whether a new cluster serves clients only once a second node has joined. Then a first node that"
+                    + " has lost its disk takes no records for a new cluster while the other nodes are down.");
+
     // ---- network limits
 
     public static final ConfigKey<Integer> NETWORK_THREADS = ConfigKey.ofInt("num.network.threads", 1)
@@ -378,6 +383,7 @@ public final class ServerSettings {
                             MONITORING_LISTEN,
                             CLUSTER_LISTEN,
                             CLUSTER_ADVERTISE,
+                            AWAIT_SECOND_NODE,
                             NETWORK_THREADS,
                             IO_THREADS,
                             REQUEST_MAX_BYTES,

@@ -114,6 +114,7 @@ class KafkaDefinitionsTest {
                         "client.metrics.enable",
                         "client.metrics.max.series",
                         "cluster.advertise",
+                        "cluster.await.second.node",
                         "cluster.balance",
                         "cluster.balance.grace.ms",
                         "cluster.balance.moves",

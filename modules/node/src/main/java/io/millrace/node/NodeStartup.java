@@ -178,6 +178,8 @@ final class NodeStartup {
             throws StartupException, InterruptedException {
         var local = openLocalParts(config, joinOptions, restoreOptions);
         var member = joinCluster(local);
+        if (config.values().get(ServerSettings.AWAIT_SECOND_NODE))
+            member.peerNetwork().conflict().awaitSecondNode(member.quorum()::image);
         var partitions = startPartitions(local, member);
         return serveClients(local, member, partitions);
     }

@@ -1,6 +1,7 @@
 package io.millrace.node.cluster;
 
 import io.millrace.config.HostPort;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.PeerAddresses;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,9 @@ public final class ClusterConflict implements PeerAuthenticationListener {
 
     /// For how long a cluster counts as new. All machines have started again by then.
     private static final Duration NEW_CLUSTER_PERIOD = Duration.ofMinutes(10);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final int POLLS_PER_MESSAGE = 600;
 
     private final Path dataDir;
     private final PeerAddresses peerAddresses;
@@ -106,6 +111,27 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     /// Refuses to continue the start after a conflict.
     public void refuseIfDetected() throws StartupException {
         if (detected.isDone()) throw StartupException.of(detected.join());
+    }
+
+    /// Waits while this node is all that its cluster has ever had. Nodes that are down may belong to an older
+    /// cluster; a node that joins is evidence that they do not.
+    public void awaitSecondNode(Supplier<ClusterImage> image) throws StartupException, InterruptedException {
+        for (long polls = 0; isUnused(image.get()); polls++) {
+            refuseIfDetected();
+            if (polls % POLLS_PER_MESSAGE == 0)
+                LOG.info(
+                        "this new cluster serves clients once a second node has joined. If the other nodes have a cluster"
+                                + " already, move {} away and restart this node while they run. To run alone, set"
+                                + " cluster.await.second.node=false",
+                        dataDir);
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static boolean isUnused(ClusterImage image) {
+        return image.nodes().size() < 2
+                && image.properties().removedNodes().isEmpty()
+                && image.topics().isEmpty();
     }
 
     /// Logs the reason and passes it on when this node must stop. For a node that has started: during the start,

@@ -31,8 +31,9 @@ final class ClusterDiscovery {
     private static final int DEFAULT_PORT = 9093;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 
-    private static final String HOW_TO_JOIN = "give all brokers KAFKA_CONTROLLER_QUORUM_VOTERS=ID@HOST:9099, with the"
-            + " id and the host name of the first broker, and the same " + TOKEN + "; see docs/containers.md";
+    private static final String HOW_TO_JOIN =
+            "give all brokers KAFKA_CONTROLLER_QUORUM_VOTERS=ID@HOST:9099,... with the"
+                    + " id and the host name of each broker, and the same " + TOKEN + "; see docs/containers.md";
 
     private record Voter(HostPort address, boolean isSelf) {}
 
@@ -59,7 +60,7 @@ final class ClusterDiscovery {
         if (voters.isEmpty()) requireOnlyBroker();
         listenForNodes();
         var key = key();
-        if (hasOtherNodes() && key.isEmpty() && !hasData)
+        if (hasOtherNodes() && key.isEmpty())
             throw draft.refusal(
                     votersSetting,
                     "the nodes of a cluster need a shared secret: set %s on all of them, to the output of `openssl rand -hex 32`, or to the token of a node that runs already (`millrace cluster invite`)"
@@ -68,7 +69,8 @@ final class ClusterDiscovery {
         if (!hasOtherNodes()) return new JoinOptions(Optional.empty(), key, true);
         for (var name : List.of(NODE_ID, BROKER_ID))
             draft.ignore(name, "the cluster numbers its nodes in the order in which they join");
-        var member = key.isPresent() ? findMember(hasData) : Optional.<HostPort>empty();
+        var member = findMember(hasData);
+        if (voters.size() > 1) draft.setDefault(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
         return new JoinOptions(member, key, member.isEmpty());
     }
 

@@ -3,6 +3,7 @@ package io.millrace.node.container;
 import io.millrace.config.ServerSettings;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Chooses the log directories, so that the data is in the volume that the user has mounted.
 final class DataVolumes {
@@ -28,6 +30,8 @@ final class DataVolumes {
             Pattern.compile("/|/(dev|proc|sys|etc|run|var/run)(/.*)?|.*/(config|conf|certs|secrets)");
 
     private static final Pattern KAFKA_FILE = Pattern.compile("meta\\.properties|.*-offset-checkpoint|.+-\\d+");
+
+    private static final int SEARCH_DEPTH = 2;
 
     private final Container container;
     private final DraftSettings draft;
@@ -47,6 +51,8 @@ final class DataVolumes {
         // an existing node recognizes its other directories by their identity, and starts without a failed disk
         var checked = DataDirSetup.hasNode(chosen.getFirst()) ? List.of(chosen.getFirst()) : chosen;
         for (var directory : checked) requireUsable(directory);
+        boolean isPrepared = chosen.equals(configured) && Files.isDirectory(chosen.getFirst());
+        if (!isPrepared && chosen.stream().noneMatch(DataDirSetup::hasNode)) requireNoOtherNode();
         if (chosen.equals(configured)) draft.take(setting);
         for (var name : List.of(LOG_DIRS, LOG_DIR))
             draft.ignore(name, "the data is in the volume at " + chosen.getFirst());
@@ -79,6 +85,27 @@ final class DataVolumes {
                 .filter(directories -> directories.stream().anyMatch(DataDirSetup::hasNode))
                 .findFirst()
                 .orElse(candidates.getFirst());
+    }
+
+    /// A changed variable must not begin an empty cluster beside the data.
+    private void requireNoOtherNode() throws StartupException {
+        var found = volumes.stream()
+                .flatMap(volume -> directories(volume, SEARCH_DEPTH))
+                .filter(DataDirSetup::hasNode)
+                .findFirst();
+        if (found.isPresent())
+            throw StartupException.of(found.get() + " has the data of a node: set KAFKA_LOG_DIRS to that directory."
+                    + " For a new node, create an empty directory in the volume, and name it there");
+    }
+
+    /// A directory and its descendants, as far as this user may list them: a node could not have used the others.
+    private static Stream<Path> directories(Path top, int depth) {
+        var children = depth == 0 ? null : top.toFile().listFiles(File::isDirectory);
+        return Stream.concat(
+                Stream.of(top),
+                Stream.ofNullable(children)
+                        .flatMap(Stream::of)
+                        .flatMap(child -> directories(child.toPath(), depth - 1)));
     }
 
     private boolean isInVolume(Path directory) {

@@ -62,6 +62,14 @@ class ClusterDiscoveryTest {
     @Test
     void severalNodesNeedAToken() throws Exception {
         assertContains("set MILLRACE_TOKEN", container.refusal(VOTERS, "KAFKA_NODE_ID=4"));
+        container.writeNodeData();
+        assertContains("set MILLRACE_TOKEN", container.refusal(VOTERS, "KAFKA_NODE_ID=5", "MILLRACE_INSECURE=true"));
+    }
+
+    @Test
+    void theFirstOfSeveralVotersServesNobodyAlone() throws Exception {
+        assertEquals(
+                "true", container.settings(VOTERS, TOKEN, "KAFKA_NODE_ID=4").get("cluster.await.second.node"));
     }
 
     @ParameterizedTest

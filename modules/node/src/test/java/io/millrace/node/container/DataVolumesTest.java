@@ -71,6 +71,16 @@ class DataVolumesTest {
     }
 
     @Test
+    void aChangedVariableDoesNotHideTheData() throws Exception {
+        container.mount("srv");
+        container.write("srv/a/cluster.key", "");
+        assertContains("srv/a has the data of a node", container.refusal("KAFKA_LOG_DIRS=/srv/b"));
+        assertContains("srv/a has the data of a node", container.refusal());
+        Files.createDirectory(container.root().resolve("srv/b"));
+        assertEquals(container.path("srv/b"), logDirs("KAFKA_LOG_DIRS=/srv/b"));
+    }
+
+    @Test
     void unknownVolumesDoNotCountAsNoVolumes() throws Exception {
         Files.delete(container.root().resolve("proc/self/mounts"));
         assertContains("the volumes are unknown", container.refusal());
