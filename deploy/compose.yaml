@@ -40,6 +40,7 @@ services:
       - --set=listener.security.protocol.map=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT
       - --set=listeners=INSIDE://:9092,OUTSIDE://:9094
       - --new-cluster
+      - --set=cluster.await.second.node=true
       - --set=advertised.listeners=INSIDE://millrace-1:9092,OUTSIDE://localhost:9092
     ports: ["127.0.0.1:9092:9094", "127.0.0.1:9644:9644"]
     volumes: ["node-1:/var/lib/millrace"]

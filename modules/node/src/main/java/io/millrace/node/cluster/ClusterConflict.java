@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// In both cases a file in the data directory prevents the next start, until somebody has decided which cluster to
 /// keep. Otherwise a supervisor would restart the node until the others happen to be down.
 ///
-/// The other node is not authenticated. So only a cluster that has just begun, and has a single node, stops.
+/// The other node is not authenticated. So only a single node stops, whose cluster is new or unused.
 /// Thread-safe.
 public final class ClusterConflict implements PeerAuthenticationListener {
 
@@ -49,6 +49,9 @@ public final class ClusterConflict implements PeerAuthenticationListener {
 
     /// Set by the main thread, and run on the event loops.
     private volatile Runnable otherClusterListener = () -> {};
+
+    /// Set by the main thread, and read on the event loops.
+    private volatile boolean isAwaitingSecondNode;
 
     /// @param isNewCluster whether this process has begun the cluster
     ClusterConflict(Path dataDir, PeerAddresses peerAddresses, boolean isNewCluster, Clock clock) {
@@ -92,7 +95,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
 
     @Override
     public void onOtherCluster(PeerIdentity node) {
-        if (isNewAndAlone()) stop(node);
+        if (isAwaitingSecondNode || isNewAndAlone()) stop(node);
         else otherClusterListener.run();
     }
 
@@ -117,6 +120,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     /// cluster; a node that joins is evidence that they do not.
     public void awaitSecondNode(Supplier<ClusterImage> image) throws StartupException, InterruptedException {
         for (long polls = 0; isUnused(image.get()); polls++) {
+            isAwaitingSecondNode = true;
             refuseIfDetected();
             if (polls % POLLS_PER_MESSAGE == 0)
                 LOG.info(
@@ -126,6 +130,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
                         dataDir);
             Thread.sleep(POLL_INTERVAL);
         }
+        isAwaitingSecondNode = false;
     }
 
     private static boolean isUnused(ClusterImage image) {

@@ -52,7 +52,7 @@ final class DataVolumes {
         var checked = DataDirSetup.hasNode(chosen.getFirst()) ? List.of(chosen.getFirst()) : chosen;
         for (var directory : checked) requireUsable(directory);
         boolean isPrepared = chosen.equals(configured) && Files.isDirectory(chosen.getFirst());
-        if (!isPrepared && chosen.stream().noneMatch(DataDirSetup::hasNode)) requireNoOtherNode();
+        if (chosen.stream().noneMatch(DataDirSetup::hasNode)) requireNoNodeIn(isPrepared ? chosen : volumes);
         if (chosen.equals(configured)) draft.take(setting);
         for (var name : List.of(LOG_DIRS, LOG_DIR))
             draft.ignore(name, "the data is in the volume at " + chosen.getFirst());
@@ -88,9 +88,9 @@ final class DataVolumes {
     }
 
     /// A changed variable must not begin an empty cluster beside the data.
-    private void requireNoOtherNode() throws StartupException {
-        var found = volumes.stream()
-                .flatMap(volume -> directories(volume, SEARCH_DEPTH))
+    private void requireNoNodeIn(List<Path> places) throws StartupException {
+        var found = places.stream()
+                .flatMap(place -> directories(place, SEARCH_DEPTH))
                 .filter(DataDirSetup::hasNode)
                 .findFirst();
         if (found.isPresent())

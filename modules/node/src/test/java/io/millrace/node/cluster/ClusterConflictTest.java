@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.PeerAddresses;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node of another cluster connects only after a new one has begun.
@@ -45,6 +47,18 @@ class ClusterConflictTest {
         assertEquals(reason, refused.getMessage());
         ClusterConflict.resolve(dir);
         assertDoesNotThrow(() -> ClusterConflict.refuseIfUnresolved(dir));
+    }
+
+    @Test
+    @Timeout(20)
+    void aNodeThatAwaitsASecondNodeStopsAlsoAfterARestart() {
+        var conflict = new ClusterConflict(dir, peers, false, clock);
+        assertThrows(
+                StartupException.class,
+                () -> conflict.awaitSecondNode(() -> {
+                    conflict.onOtherCluster(OTHER);
+                    return ClusterImage.EMPTY;
+                }));
     }
 
     /// Otherwise anybody who can reach the port could stop a cluster.

@@ -76,6 +76,7 @@ class DataVolumesTest {
         container.write("srv/a/cluster.key", "");
         assertContains("srv/a has the data of a node", container.refusal("KAFKA_LOG_DIRS=/srv/b"));
         assertContains("srv/a has the data of a node", container.refusal());
+        assertContains("srv/a has the data of a node", container.refusal("KAFKA_LOG_DIRS=/srv"));
         Files.createDirectory(container.root().resolve("srv/b"));
         assertEquals(container.path("srv/b"), logDirs("KAFKA_LOG_DIRS=/srv/b"));
     }
