@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 /// A sample per minute of what the nodes use, and whether it grows.
 final class Trends {
 
-    /// The first third of a run is the warm-up. In twenty minutes everything has expired once.
+    /// The first third of a run is the warm-up. Until then, retained records and the write-ahead log grow.
     private static final int MIN_SAMPLES = 60;
 
     private static final double MAX_GROWTH = 0.1;
