@@ -117,6 +117,7 @@ final class NodeStartup {
     private static final int MAX_WAITING_LOGINS = 500;
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /// What a node has before it is a member of its cluster.
     private record LocalParts(
@@ -179,7 +180,9 @@ final class NodeStartup {
         var local = openLocalParts(config, joinOptions, restoreOptions);
         var member = joinCluster(local);
         if (config.values().get(ServerSettings.AWAIT_SECOND_NODE))
-            member.peerNetwork().conflict().awaitSecondNode(member.quorum()::image);
+            while (member.peerNetwork()
+                    .conflict()
+                    .awaitsSecondNode(member.quorum().image())) Thread.sleep(POLL_INTERVAL);
         var partitions = startPartitions(local, member);
         return serveClients(local, member, partitions);
     }

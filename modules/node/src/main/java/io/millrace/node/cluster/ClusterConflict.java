@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +35,6 @@ public final class ClusterConflict implements PeerAuthenticationListener {
 
     /// For how long a cluster counts as new. All machines have started again by then.
     private static final Duration NEW_CLUSTER_PERIOD = Duration.ofMinutes(10);
-
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    private static final int POLLS_PER_MESSAGE = 600;
-
     private final Path dataDir;
     private final PeerAddresses peerAddresses;
     private final boolean isNewCluster;
@@ -116,21 +111,20 @@ public final class ClusterConflict implements PeerAuthenticationListener {
         if (detected.isDone()) throw StartupException.of(detected.join());
     }
 
-    /// Waits while this node is all that its cluster has ever had. Nodes that are down may belong to an older
-    /// cluster; a node that joins is evidence that they do not.
-    public void awaitSecondNode(Supplier<ClusterImage> image) throws StartupException, InterruptedException {
-        for (long polls = 0; isUnused(image.get()); polls++) {
-            isAwaitingSecondNode = true;
-            refuseIfDetected();
-            if (polls % POLLS_PER_MESSAGE == 0)
-                LOG.info(
-                        "this new cluster serves clients once a second node has joined. If the other nodes have a cluster"
-                                + " already, move {} away and restart this node while they run. To run alone, set"
-                                + " cluster.await.second.node=false",
-                        dataDir);
-            Thread.sleep(POLL_INTERVAL);
-        }
-        isAwaitingSecondNode = false;
+    /// Whether this node is all that its cluster has ever had, and has to wait. Nodes that are down may belong to an
+    /// older cluster; a node that joins is evidence that they do not.
+    ///
+    /// @throws StartupException when the older cluster has turned up
+    public boolean awaitsSecondNode(ClusterImage image) throws StartupException {
+        refuseIfDetected();
+        if (isUnused(image) && !isAwaitingSecondNode)
+            LOG.info(
+                    "this new cluster serves clients once a second node has joined. If the other nodes have a cluster"
+                            + " already, move {} away and restart this node while they run. To run alone, set"
+                            + " cluster.await.second.node=false",
+                    dataDir);
+        isAwaitingSecondNode = isUnused(image);
+        return isAwaitingSecondNode;
     }
 
     private static boolean isUnused(ClusterImage image) {

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node of another cluster connects only after a new one has begun.
@@ -50,15 +49,11 @@ class ClusterConflictTest {
     }
 
     @Test
-    @Timeout(20)
-    void aNodeThatAwaitsASecondNodeStopsAlsoAfterARestart() {
+    void aNodeThatAwaitsASecondNodeStopsAlsoAfterARestart() throws StartupException {
         var conflict = new ClusterConflict(dir, peers, false, clock);
-        assertThrows(
-                StartupException.class,
-                () -> conflict.awaitSecondNode(() -> {
-                    conflict.onOtherCluster(OTHER);
-                    return ClusterImage.EMPTY;
-                }));
+        assertTrue(conflict.awaitsSecondNode(ClusterImage.EMPTY));
+        conflict.onOtherCluster(OTHER);
+        assertThrows(StartupException.class, () -> conflict.awaitsSecondNode(ClusterImage.EMPTY));
     }
 
     /// Otherwise anybody who can reach the port could stop a cluster.
