@@ -26,9 +26,17 @@ final class ChunkIndex {
     /// more than twice as large as the records there that wait.
     private static final long MIN_BYTES_TO_MOVE = 64 << 20;
 
+    /// A longer time between two entries may be an outage, or the difference between the clocks of two leaders.
+    private static final long MAX_GAP_MS = 10_000;
+
     private final TreeMap<Long, LogChunk> chunks = new TreeMap<>();
     private long end;
     private long waiting;
+
+    /// How long the log has been taking entries, by their timestamps. It tells a new leader how old the parts are.
+    private long activeMs;
+
+    private long lastEntryMs;
 
     /// The last part, to which entries are added; null if a new one has to begin.
     private @Nullable LogChunk open;
@@ -57,6 +65,11 @@ final class ChunkIndex {
         chunk.end = record.offset() + 1;
         chunk.sizeBytes += record.sizeBytes() + RECORD_BYTES;
         chunk.writtenMs = nowMs;
+        if (isEntryStart) {
+            activeMs += Math.clamp(record.timestampMs() - lastEntryMs, 0, MAX_GAP_MS);
+            lastEntryMs = record.timestampMs();
+        }
+        chunk.activeMs = activeMs;
         end = chunk.end;
     }
 
@@ -224,8 +237,8 @@ final class ChunkIndex {
         return first == null ? end : first.first;
     }
 
-    private static boolean isOld(LogChunk chunk, long nowMs) {
-        return nowMs - chunk.writtenMs >= KEPT_MS;
+    private boolean isOld(LogChunk chunk, long nowMs) {
+        return nowMs - chunk.writtenMs >= KEPT_MS || activeMs - chunk.activeMs >= KEPT_MS;
     }
 
     /// Counts only what could be deleted by now.

@@ -17,8 +17,11 @@ final class LogChunk {
     long end;
     long sizeBytes;
 
-    /// When the last entry was written.
+    /// When this leader applied the last entry.
     long writtenMs;
+
+    /// How long the log had been taking entries then.
+    long activeMs;
 
     /// The earliest time at which a record is due that is not loaded; it may be too early.
     long nextDueMs = NEVER;

@@ -324,4 +324,37 @@ class DelayScheduleTest extends DelayLogTest {
         targets.forgetOld(0, later);
         assertNotEquals(orders, targets.get(ORDERS));
     }
+
+    @Test
+    void aNewLeaderDeletesWhatGrewOldUnderEarlierLeaders() {
+        long second = deliverOneChunk();
+        for (long age = 0; age < ChunkIndex.KEPT_MS; age += 1_000)
+            write(new Confirmed(List.of()), List.of(), NOW + age);
+        replay();
+        assertEquals(0, schedule.deletableEnd(NOW));
+        write(new Confirmed(List.of()), List.of(), NOW + ChunkIndex.KEPT_MS);
+        replay();
+        assertEquals(second, schedule.deletableEnd(NOW));
+    }
+
+    @Test
+    void anOutageOrAWrongClockDoesNotAgeTheLog() {
+        deliverOneChunk();
+        for (long timeMs : List.of(NOW + 3_600_000, 0L, NOW + 3_600_000))
+            write(new Confirmed(List.of()), List.of(), timeMs);
+        replay();
+        assertEquals(0, schedule.deletableEnd(NOW));
+    }
+
+    /// Returns the end of the chunk.
+    private long deliverOneChunk() {
+        replay();
+        var due = new long[300];
+        Arrays.fill(due, NOW);
+        store(due);
+        long end = log.size();
+        deliver(NOW);
+        write(assertNotNullEntry(schedule.takeConfirmations()), List.of(), NOW);
+        return end;
+    }
 }
