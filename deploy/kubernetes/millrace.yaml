@@ -218,6 +218,9 @@ data:
     if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change true; fi
     find_cluster
 
+    # A restarted pod has a new IP address, but Java caches the old address for 30 seconds by default.
+    export MILLRACE_JVM_OPTS="-Dsun.net.inetaddr.ttl=2 ${MILLRACE_JVM_OPTS:-}"
+
     set -- --config /etc/millrace/defaults.properties
     if [ -e $legacy_settings ]; then set -- "$@" --config $legacy_settings; fi
     if [ -n "$join" ]; then set -- "$@" --join "$join"; fi
@@ -320,7 +323,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: bc12e94c561a3cc239531f76b90d7e33441ae69f6ed5be9f4c9c3d69a56b5cc3
+        checksum/settings: e56173b26602eca359ca04ff071fe615c419abe3394fdcc0c9f6dbd0243e887f
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.

@@ -124,6 +124,9 @@ configure_location
 if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change true; fi
 find_cluster
 
+# A restarted pod has a new IP address, but Java caches the old address for 30 seconds by default.
+export MILLRACE_JVM_OPTS="-Dsun.net.inetaddr.ttl=2 ${MILLRACE_JVM_OPTS:-}"
+
 set -- --config /etc/millrace/defaults.properties
 if [ -e $legacy_settings ]; then set -- "$@" --config $legacy_settings; fi
 if [ -n "$join" ]; then set -- "$@" --join "$join"; fi
