@@ -26,7 +26,7 @@ final class ChunkIndex {
     /// more than twice as large as the records there that wait.
     private static final long MIN_BYTES_TO_MOVE = 64 << 20;
 
-    /// A longer time between two entries may be an outage, or the difference between the clocks of two leaders.
+    /// A longer time between two entries may be an outage, or the difference between the clocks of two nodes.
     private static final long MAX_GAP_MS = 10_000;
 
     private final TreeMap<Long, LogChunk> chunks = new TreeMap<>();
@@ -36,7 +36,7 @@ final class ChunkIndex {
     /// How long the log has been taking entries, by their timestamps. It tells a new leader how old the parts are.
     private long activeMs;
 
-    private long lastEntryMs;
+    private long newestEntryMs;
 
     /// The last part, to which entries are added; null if a new one has to begin.
     private @Nullable LogChunk open;
@@ -65,9 +65,9 @@ final class ChunkIndex {
         chunk.end = record.offset() + 1;
         chunk.sizeBytes += record.sizeBytes() + RECORD_BYTES;
         chunk.writtenMs = nowMs;
-        if (isEntryStart) {
-            activeMs += Math.clamp(record.timestampMs() - lastEntryMs, 0, MAX_GAP_MS);
-            lastEntryMs = record.timestampMs();
+        if (isEntryStart && record.timestampMs() > newestEntryMs) {
+            activeMs += Math.min(record.timestampMs() - newestEntryMs, MAX_GAP_MS);
+            newestEntryMs = record.timestampMs();
         }
         chunk.activeMs = activeMs;
         end = chunk.end;

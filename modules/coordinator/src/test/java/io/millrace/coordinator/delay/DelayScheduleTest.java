@@ -340,8 +340,8 @@ class DelayScheduleTest extends DelayLogTest {
     @Test
     void anOutageOrAWrongClockDoesNotAgeTheLog() {
         deliverOneChunk();
-        for (long timeMs : List.of(NOW + 3_600_000, 0L, NOW + 3_600_000))
-            write(new Confirmed(List.of()), List.of(), timeMs);
+        // the nodes that receive records put their own time into the entries
+        for (int i = 0; i < 1_000; i++) write(new Confirmed(List.of()), List.of(), NOW + i % 2 * 3_600_000L);
         replay();
         assertEquals(0, schedule.deletableEnd(NOW));
     }
