@@ -42,7 +42,9 @@ public record Container(Map<String, String> environment, Path root, Supplier<Str
 
     /// Whether the variables were written for Bitnami's image, which has other defaults.
     boolean isBitnami() {
-        return environment.keySet().stream().anyMatch(name -> name.startsWith("KAFKA_CFG_"));
+        return environment.keySet().stream()
+                .anyMatch(
+                        name -> name.startsWith("KAFKA_CFG_") && variable(name).isPresent());
     }
 
     /// Does not contain the variables, which may be secret.

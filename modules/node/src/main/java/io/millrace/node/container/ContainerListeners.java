@@ -5,6 +5,7 @@ import io.millrace.config.ListenerSpec;
 import io.millrace.config.ListenerSpec.Protocol;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.SettingRegistry;
+import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.tls.OwnCertificate;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ final class ContainerListeners {
         return !draft.has(LISTENERS)
                 && !draft.has(ADVERTISED)
                 && container.flag(insecureVariable()).isEmpty()
-                && Files.exists(dataDir.resolve("meta.properties"))
+                && DataDirSetup.hasIdentity(dataDir)
                 && Files.notExists(OwnCertificate.file(dataDir))
                 && Files.notExists(dataDir.resolve("ca.pem"));
     }

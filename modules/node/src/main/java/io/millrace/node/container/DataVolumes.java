@@ -25,9 +25,9 @@ final class DataVolumes {
     private static final List<String> KAFKA_DIRECTORIES =
             List.of("/var/lib/kafka/data", "/bitnami/kafka/data", "/tmp/kraft-combined-logs", "/tmp/kafka-logs");
 
-    /// Mount points that are not meant for data: those of the engine, and of settings.
+    /// Mount points that are used for data only on request: the mounts of the engine, and of settings.
     private static final Pattern NOT_FOR_DATA =
-            Pattern.compile("/|/(dev|proc|sys|etc|run|var/run)(/.*)?|.*/(config|conf|certs|secrets)");
+            Pattern.compile("/(dev|proc|sys|etc|run|var/run)(/.*)?|.*/(config|conf|certs|secrets)");
 
     private static final Pattern KAFKA_FILE = Pattern.compile("meta\\.properties|.*-offset-checkpoint|.+-\\d+");
 
@@ -35,19 +35,21 @@ final class DataVolumes {
 
     private final Container container;
     private final DraftSettings draft;
+    private final String setting;
+    private final List<Path> configured;
     private final List<Path> volumes;
 
     DataVolumes(Container container, DraftSettings draft) throws StartupException {
         this.container = container;
         this.draft = draft;
-        this.volumes = readVolumes(container);
+        this.setting = draft.has(LOG_DIRS) ? LOG_DIRS : LOG_DIR;
+        this.configured = draft.items(setting).stream().map(container::file).toList();
+        this.volumes = readVolumes();
     }
 
     /// Sets `log.dirs`, and returns the data directory.
     Path choose() throws StartupException {
-        var setting = draft.has(LOG_DIRS) ? LOG_DIRS : LOG_DIR;
-        var configured = draft.items(setting).stream().map(container::file).toList();
-        var chosen = chooseAmong(configured, setting);
+        var chosen = chooseDirectories();
         // an existing node recognizes its other directories by their identity, and starts without a failed disk
         var checked = DataDirSetup.hasNode(chosen.getFirst()) ? List.of(chosen.getFirst()) : chosen;
         for (var directory : checked) requireUsable(directory);
@@ -68,7 +70,7 @@ final class DataVolumes {
     }
 
     /// A directory that has the data of a node comes first: a new variable or volume must not hide that data.
-    private List<Path> chooseAmong(List<Path> configured, String setting) throws StartupException {
+    private List<Path> chooseDirectories() throws StartupException {
         var candidates = new ArrayList<List<Path>>();
         if (configured.stream().anyMatch(this::isInVolume)) {
             if (!configured.stream().allMatch(this::isInVolume))
@@ -142,15 +144,22 @@ final class DataVolumes {
         }
     }
 
-    private static List<Path> readVolumes(Container container) throws StartupException {
+    private boolean isVolume(String mountPoint, String type) {
+        if (mountPoint.equals("/")) return false;
+        boolean isInMemory = type.equals("tmpfs");
+        if (!NOT_FOR_DATA.matcher(mountPoint).matches()) return !(isInMemory && mountPoint.equals("/tmp"));
+        return !isInMemory
+                && configured.stream().anyMatch(directory -> directory.startsWith(container.file(mountPoint)));
+    }
+
+    private List<Path> readVolumes() throws StartupException {
         var file = container.file("/proc/self/mounts");
         try {
             // each line has the device, the mount point, the type, and more
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                     .lines()
                     .map(line -> line.split(" ", -1))
-                    .filter(fields -> !NOT_FOR_DATA.matcher(fields[1]).matches())
-                    .filter(fields -> !(fields[1].equals("/tmp") && fields[2].equals("tmpfs")))
+                    .filter(fields -> isVolume(fields[1].translateEscapes(), fields[2]))
                     .map(fields -> container.file(fields[1].translateEscapes()))
                     .filter(Files::isDirectory)
                     .distinct()

@@ -34,6 +34,13 @@ class DataVolumesTest {
     }
 
     @Test
+    void aVolumeAmongTheSettingsIsUsedOnlyOnRequest() throws Exception {
+        container.mount("etc/kafka/data");
+        assertEquals(container.path("etc/kafka/data"), logDirs("KAFKA_LOG_DIRS=/etc/kafka/data"));
+        assertEquals(container.path("var/lib/millrace"), logDirs());
+    }
+
+    @Test
     void theVolumeOfKafkasImageIsUsed() throws Exception {
         container.mount("bitnami");
         assertEquals(container.path("bitnami/kafka/data"), logDirs());

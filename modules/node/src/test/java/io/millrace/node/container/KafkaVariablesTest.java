@@ -63,6 +63,7 @@ class KafkaVariablesTest {
                         "KAFKA_SERVICE_HOST=10.0.0.1",
                         "KAFKA_SERVICE_PORT_TLS=9093",
                         "KAFKA_SSL_PORT_9093_TCP_ADDR=10.0.0.2",
+                        "KAFKA_CFG_LISTENERS=",
                         "KAFKA_LISTENERS="));
     }
 
