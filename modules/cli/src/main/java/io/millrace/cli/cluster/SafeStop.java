@@ -67,11 +67,12 @@ final class SafeStop {
         }
     }
 
-    /// Without the order of the pods, the state of the cluster still decides.
+    /// The last order holds while the API is unreachable. If the API refuses, only the state of the cluster decides.
     private void findPodsAhead(String pod) throws Exception {
         try {
             podsAhead = api.terminatingBefore(pod);
         } catch (CommandException e) {
+            if (e.exitCode() != ExitCode.UNREACHABLE) podsAhead = List.of();
             if (!hasWarned) command.note("unknown which other pods are stopping: " + e.getMessage());
             hasWarned = true;
         }
