@@ -60,6 +60,10 @@ class ChartTest(unittest.TestCase):
         self.assertIn("cluster.await.second.node=true", files["defaults.properties"])
         self.assertIn("cluster.await.second.node=false", files["millrace.properties"])
 
+    def test_scaling_restarts_no_pod(self):
+        one, three = (render({"brokers": {"replicas": count}})["StatefulSet", "events"] for count in (1, 3))
+        self.assertEqual(one["spec"]["template"], three["spec"]["template"])
+
     def test_the_operator_is_added_to_the_users_in_the_settings(self):
         def login_module(settings):
             script = 'MILLRACE_TOKEN=1; . "$0"; add_operator /missing /dev/stdin'
