@@ -150,6 +150,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
                   if the data of the missing node is in another directory: start it with --data DIR
                   to replace the lost node of that cluster: move %s away, and start with --join %s --token TOKEN
                   (`millrace cluster invite` prints the token, on the machine of node %d)
+                  in a container: replace the volume with an empty volume, and start when the other nodes run
                   to keep the new cluster, and what clients have written to it: delete %s, and choose another port with --listen""".formatted(describe(other), dataDir, other.clusterAddress(), other.nodeId(), file(dataDir));
         store(dataDir, reason);
         detected.complete(reason);

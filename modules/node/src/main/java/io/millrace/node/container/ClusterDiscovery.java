@@ -66,11 +66,12 @@ final class ClusterDiscovery {
                     "the nodes of a cluster need a shared secret: set %s on all of them, to the output of `openssl rand -hex 32`, or to the token of a node that runs already (`millrace cluster invite`)"
                             .formatted(TOKEN));
         draft.take(votersSetting);
+        // the only voter learns from the token that there are other brokers
+        if (!voters.isEmpty() && key.isPresent()) draft.setDefault(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
         if (!hasOtherNodes()) return new JoinOptions(Optional.empty(), key, true);
         for (var name : List.of(NODE_ID, BROKER_ID))
             draft.ignore(name, "the cluster numbers its nodes in the order in which they join");
         var member = findMember(hasData);
-        if (voters.size() > 1) draft.setDefault(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
         return new JoinOptions(member, key, member.isEmpty());
     }
 

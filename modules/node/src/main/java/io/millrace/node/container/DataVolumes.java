@@ -83,10 +83,17 @@ final class DataVolumes {
                         volumes.stream().filter(this::isMountedForData).anyMatch(directory::startsWith))
                 .forEach(directory -> candidates.add(List.of(directory)));
         candidates.add(List.of(container.file(OWN_DIRECTORY)));
-        return candidates.stream()
+        var chosen = candidates.stream()
                 .filter(directories -> directories.stream().anyMatch(DataDirSetup::hasNode))
                 .findFirst()
                 .orElse(candidates.getFirst());
+        candidates.stream()
+                .flatMap(List::stream)
+                .distinct()
+                .filter(other -> !chosen.contains(other) && DataDirSetup.hasNode(other))
+                .forEach(other -> draft.warn(other
+                        + " also has the data of a node, which is not served; KAFKA_LOG_DIRS chooses between them"));
+        return chosen;
     }
 
     /// A changed variable must not begin an empty cluster beside the data.

@@ -2,6 +2,7 @@ package io.millrace.node.container;
 
 import static io.millrace.node.container.FakeContainer.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
@@ -70,6 +71,15 @@ class ClusterDiscoveryTest {
     void theFirstOfSeveralVotersServesNobodyAlone() throws Exception {
         assertEquals(
                 "true", container.settings(VOTERS, TOKEN, "KAFKA_NODE_ID=4").get("cluster.await.second.node"));
+    }
+
+    @Test
+    void theOnlyVoterExpectsOtherNodesIfItHasAToken() throws Exception {
+        var voter = "KAFKA_CONTROLLER_QUORUM_VOTERS=4@127.0.0.1:0";
+        var setting = "cluster.await.second.node";
+        assertEquals("true", container.settings(voter, TOKEN, "KAFKA_NODE_ID=4").get(setting));
+        assertNull(container.settings(voter, "KAFKA_NODE_ID=4").get(setting));
+        assertNull(container.settings(TOKEN).get(setting));
     }
 
     @ParameterizedTest

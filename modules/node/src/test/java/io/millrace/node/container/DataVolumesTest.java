@@ -61,6 +61,14 @@ class DataVolumesTest {
         assertContains("var/lib/kafka/data is not used", container.log());
     }
 
+    @Test
+    void theDataOfASecondNodeIsReported() throws Exception {
+        container.writeNodeData();
+        container.mount("var/lib/kafka/data");
+        container.write("var/lib/kafka/data/cluster.key", "");
+        assertContains("var/lib/millrace also has the data of a node", container.log());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"meta.properties", "orders-0/00000000000000000000.log"})
     void kafkasDataIsRefusedInAnyDirectory(String file) throws Exception {
