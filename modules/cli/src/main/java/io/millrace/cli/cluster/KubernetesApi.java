@@ -153,10 +153,21 @@ final class KubernetesApi implements AutoCloseable {
         var body = new KubernetesObject(parse(response.body()));
         if (response.statusCode() == 200) return Optional.of(body);
         var reason = body.at("message") instanceof String message ? message : "status " + response.statusCode();
+        var failure = "cannot %s from the Kubernetes API: %s".formatted(action, reason);
+        if (isOverloaded(response)) throw new CommandException(ExitCode.FAILED, failure, null, new IOException(reason));
         throw new CommandException(
                 ExitCode.FAILED,
-                "cannot %s from the Kubernetes API: %s".formatted(action, reason),
+                failure,
                 response.statusCode() == 403 ? "the service account needs permission to " + action : null);
+    }
+
+    /// Whether a request has failed because the API is unreachable or overloaded, and not because it was refused.
+    static boolean isOutage(CommandException failure) {
+        return failure.getCause() instanceof IOException;
+    }
+
+    private static boolean isOverloaded(HttpResponse<?> response) {
+        return response.statusCode() == 429 || response.statusCode() >= 500;
     }
 
     private String namespace() throws CommandException {
@@ -174,8 +185,7 @@ final class KubernetesApi implements AutoCloseable {
             boolean isLast = System.nanoTime() - startNs >= retryTime.toNanos();
             try {
                 var response = get(path);
-                boolean mayPass = response.statusCode() == 429 || response.statusCode() >= 500;
-                if (!mayPass || isLast) return response;
+                if (!isOverloaded(response) || isLast) return response;
             } catch (IOException e) {
                 if (isLast)
                     throw new CommandException(

@@ -48,7 +48,7 @@ final class SafeStop {
                 findPodsAhead(pod);
             } catch (CommandException e) {
                 // a refusal ends the wait, because uninstalling deletes the permissions
-                if (e.exitCode() != ExitCode.UNREACHABLE) throw e;
+                if (!KubernetesApi.isOutage(e)) throw e;
                 report(String.valueOf(e.getMessage()));
             }
             long startNs = System.nanoTime();
@@ -67,12 +67,12 @@ final class SafeStop {
         }
     }
 
-    /// The last order holds while the API is unreachable. If the API refuses, only the state of the cluster decides.
+    /// The last order holds during an outage of the API. If the API refuses, only the state of the cluster decides.
     private void findPodsAhead(String pod) throws Exception {
         try {
             podsAhead = api.terminatingBefore(pod);
         } catch (CommandException e) {
-            if (e.exitCode() != ExitCode.UNREACHABLE) podsAhead = List.of();
+            if (!KubernetesApi.isOutage(e)) podsAhead = List.of();
             if (!hasWarned) command.note("unknown which other pods are stopping: " + e.getMessage());
             hasWarned = true;
         }

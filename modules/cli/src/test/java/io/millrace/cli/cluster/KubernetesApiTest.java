@@ -116,7 +116,16 @@ class KubernetesApiTest {
         var refused = assertThrows(CommandException.class, this::ordinals);
         assertTrue(
                 String.valueOf(refused.getMessage()).endsWith("statefulsets.apps is forbidden"), refused.getMessage());
+        assertFalse(KubernetesApi.isOutage(refused));
         assertEquals(1, requests.size());
+    }
+
+    @Test
+    void aLastingOverloadIsAnOutage() {
+        responses.add(new Response(503, "overloaded"));
+        var failure = assertThrows(CommandException.class, () -> ordinals(Duration.ZERO));
+        assertEquals(ExitCode.FAILED, failure.exitCode());
+        assertTrue(KubernetesApi.isOutage(failure));
     }
 
     @Test
@@ -135,6 +144,7 @@ class KubernetesApiTest {
         Files.writeString(serviceAccount.resolve("ca.crt"), CertifiedKey.toPem(other.certificate()));
         var failure = assertThrows(CommandException.class, () -> ordinals(Duration.ZERO));
         assertEquals(ExitCode.UNREACHABLE, failure.exitCode());
+        assertTrue(KubernetesApi.isOutage(failure));
         assertEquals(List.of(), requests);
     }
 
