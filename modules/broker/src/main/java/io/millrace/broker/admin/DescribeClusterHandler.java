@@ -42,6 +42,9 @@ public final class DescribeClusterHandler
                 withControllers ? context.image().nodes() : context.image().brokers()) {
             if (node.isFenced() && !request.includeFencedBrokers()) continue;
             var endpoint = ClientEndpoint.of(context, node);
+            // a lost controller must be found to be removed, even if it had other listeners than the brokers
+            if (endpoint.isEmpty() && node.isFenced() && !node.roles().isBroker())
+                endpoint = node.endpoints().stream().findFirst();
             if (endpoint.isEmpty()) continue;
             var broker = new DescribeClusterBroker()
                     .setBrokerId(node.id())
