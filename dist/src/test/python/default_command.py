@@ -29,6 +29,11 @@ def volume(node, path=DATA):
     return pathlib.Path(node.spec["mounts"][path])
 
 
+def empty_volume(engine, node):
+    shutil.rmtree(volume(node))
+    containers.command("cp", "-a", engine.root + DATA, volume(node))
+
+
 def has_logged(node, text):
     return any(text in line for line in list(node.log))
 
@@ -149,8 +154,7 @@ def voters_form_one_cluster_that_survives_a_lost_volume(engine):
     produce(9401)
     until("three voters", lambda: len(json.loads(nodes[1].run("millrace", "cluster", "describe", "--json"))["voters"]) == 3)
     nodes[0].terminate()
-    shutil.rmtree(volume(nodes[0]))
-    containers.command("cp", "-a", engine.root + DATA, volume(nodes[0]))
+    empty_volume(engine, nodes[0])
     start(nodes[0])
     assert_has_record(9400)
     engine.stop()
@@ -158,12 +162,37 @@ def voters_form_one_cluster_that_survives_a_lost_volume(engine):
     assert_has_record(9402)
 
 
+def the_only_controller_is_replaced(engine):
+    voters = "KAFKA_CONTROLLER_QUORUM_VOTERS"
+    shared = {"MILLRACE_TOKEN": "8" * 64, voters: "1@controller:9093"}
+    controller = create(engine, "controller", shared | {
+        "KAFKA_NODE_ID": "1", "KAFKA_PROCESS_ROLES": "controller", "KAFKA_LISTENERS": "CONTROLLER://:9093"})
+    broker = create(engine, "broker", shared | {
+        "KAFKA_NODE_ID": "2", "KAFKA_PROCESS_ROLES": "broker", "KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://broker:9092"})
+    start(controller, broker)
+    broker.run("millrace", "produce", "greetings", "hello")
+    controller.kill()
+    empty_volume(engine, controller)
+    assert_refuses_to_start(controller, "in a container: start with an empty volume")
+
+    broker.run("millrace", "cluster", "recover", "--data", DATA, "--yes")
+    empty_volume(engine, controller)
+    controller.spec["environment"][voters] += ",2@broker:9093"
+    start(controller)
+    assert broker.run("millrace", "node", "remove", "1", "--yes") == "removed node 1\n"
+    controller.terminate()
+    controller.spec["environment"].update(shared)
+    start(controller)
+    assert broker.run("millrace", "consume", "greetings") == "hello\n"
+
+
 def test(engine):
     for scenario in (published_port_needs_a_login,
                      explicit_command_ignores_variables_and_its_volume_stays_usable,
                      variables_define_users_and_the_data_is_in_kafkas_volume,
                      unusable_volumes_are_left_alone,
-                     voters_form_one_cluster_that_survives_a_lost_volume):
+                     voters_form_one_cluster_that_survives_a_lost_volume,
+                     the_only_controller_is_replaced):
         print(scenario.__name__, flush=True)
         scenario(engine)
         engine.stop()

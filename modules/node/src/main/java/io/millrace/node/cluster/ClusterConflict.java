@@ -120,7 +120,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
         if (isUnused(image) && !isAwaitingSecondNode)
             LOG.info(
                     "this new cluster serves clients once a second node has joined. If the other nodes have a cluster"
-                            + " already, move {} away and restart this node while they run. To run alone, set"
+                            + " already, move {} away and let this node join them. To run alone, set"
                             + " cluster.await.second.node=false",
                     dataDir);
         isAwaitingSecondNode = isUnused(image);
@@ -150,7 +150,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
                   if the data of the missing node is in another directory: start it with --data DIR
                   to replace the lost node of that cluster: move %s away, and start with --join %s --token TOKEN
                   (`millrace cluster invite` prints the token, on the machine of node %d)
-                  in a container: replace the volume with an empty volume, and start when the other nodes run
+                  in a container: start with an empty volume, while another node of the StatefulSet or of KAFKA_CONTROLLER_QUORUM_VOTERS runs
                   to keep the new cluster, and what clients have written to it: delete %s, and choose another port with --listen""".formatted(describe(other), dataDir, other.clusterAddress(), other.nodeId(), file(dataDir));
         store(dataDir, reason);
         detected.complete(reason);

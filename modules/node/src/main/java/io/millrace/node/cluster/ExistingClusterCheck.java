@@ -83,6 +83,7 @@ final class ExistingClusterCheck {
                   if the data is on a disk that is not mounted: mount it, and start again
                   to replace the lost node: add --join %s --token TOKEN to this command
                   (`millrace cluster invite` prints the token, on the machine of node %d)
+                  in a container: start with an empty volume, while another node of the StatefulSet or of KAFKA_CONTROLLER_QUORUM_VOTERS runs
                   to start a new cluster all the same: choose another port with --listen, and delete %s""".formatted(
                         dataDir,
                         address,

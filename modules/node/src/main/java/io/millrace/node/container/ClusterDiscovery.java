@@ -67,11 +67,11 @@ final class ClusterDiscovery {
                             .formatted(TOKEN));
         draft.take(votersSetting);
         // the only voter learns from the token that there are other brokers
-        if (!voters.isEmpty() && key.isPresent()) draft.setDefault(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
-        if (!hasOtherNodes()) return new JoinOptions(Optional.empty(), key, true);
+        if (voters.isEmpty() || key.isEmpty()) return new JoinOptions(Optional.empty(), key, true);
         for (var name : List.of(NODE_ID, BROKER_ID))
             draft.ignore(name, "the cluster numbers its nodes in the order in which they join");
         var member = findMember(hasData);
+        draft.setDefault(ServerSettings.AWAIT_SECOND_NODE.name(), "true");
         return new JoinOptions(member, key, member.isEmpty());
     }
 

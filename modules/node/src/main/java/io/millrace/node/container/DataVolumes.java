@@ -25,9 +25,9 @@ final class DataVolumes {
     private static final List<String> KAFKA_DIRECTORIES =
             List.of("/var/lib/kafka/data", "/bitnami/kafka/data", "/tmp/kraft-combined-logs", "/tmp/kafka-logs");
 
-    /// Mount points that are used for data only on request: the mounts of the engine, and of settings.
+    /// Mount points that are meant for settings, unless a variable names them or they have the data of a node.
     private static final Pattern NOT_FOR_DATA =
-            Pattern.compile("/(dev|proc|sys|etc|run|var/run)(/.*)?|.*/(config|conf|certs|secrets)");
+            Pattern.compile("/(etc|run|var/run)(/.*)?|.*/(config|conf|certs|secrets)");
 
     private static final Pattern KAFKA_FILE = Pattern.compile("meta\\.properties|.*-offset-checkpoint|.+-\\d+");
 
@@ -152,11 +152,13 @@ final class DataVolumes {
     }
 
     private boolean isVolume(String mountPoint, String type) {
-        if (mountPoint.equals("/")) return false;
+        if (mountPoint.matches("/|/(dev|proc|sys)(/.*)?")) return false;
         boolean isInMemory = type.equals("tmpfs");
         if (!NOT_FOR_DATA.matcher(mountPoint).matches()) return !(isInMemory && mountPoint.equals("/tmp"));
-        return !isInMemory
-                && configured.stream().anyMatch(directory -> directory.startsWith(container.file(mountPoint)));
+        if (isInMemory) return false;
+        var top = container.file(mountPoint);
+        return configured.stream().anyMatch(directory -> directory.startsWith(top))
+                || directories(top, SEARCH_DEPTH).anyMatch(DataDirSetup::hasNode);
     }
 
     private List<Path> readVolumes() throws StartupException {

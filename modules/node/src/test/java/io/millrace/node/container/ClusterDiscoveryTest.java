@@ -79,6 +79,7 @@ class ClusterDiscoveryTest {
         var setting = "cluster.await.second.node";
         assertEquals("true", container.settings(voter, TOKEN, "KAFKA_NODE_ID=4").get(setting));
         assertNull(container.settings(voter, "KAFKA_NODE_ID=4").get(setting));
+        assertContains("KAFKA_NODE_ID has no effect", container.log(voter, TOKEN, "KAFKA_NODE_ID=4"));
         assertNull(container.settings(TOKEN).get(setting));
     }
 

@@ -38,6 +38,8 @@ class DataVolumesTest {
         container.mount("etc/kafka/data");
         assertEquals(container.path("etc/kafka/data"), logDirs("KAFKA_LOG_DIRS=/etc/kafka/data"));
         assertEquals(container.path("var/lib/millrace"), logDirs());
+        container.write("etc/kafka/data/cluster.key", "");
+        assertContains("etc/kafka/data has the data of a node", container.refusal());
     }
 
     @Test
