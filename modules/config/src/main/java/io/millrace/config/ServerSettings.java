@@ -188,6 +188,15 @@ public final class ServerSettings {
                     + " 200 ms to a minute. While their messages are late, they wait up to eight times as long. A"
                     + " controller whose process has ended is replaced at once.");
 
+    /// Not a Kafka setting. Kafka's `broker.session.timeout.ms` is ignored: its values suit slower heartbeats.
+    ///
+    /// The default is also the minimum, on which the leaders of all releases rely.
+    public static final ConfigKey<Duration> SESSION_TIMEOUT = ConfigKey.ofMillis(
+                    "cluster.session.timeout.ms", Duration.ofMillis(2_500))
+            .allow(v -> v.toMillis() >= 2_500 && v.toMillis() <= 3_600_000, "2500 to 3600000 milliseconds")
+            .doc("The controller fences a node that has sent no heartbeat for this long. A node whose process has"
+                    + " ended is fenced at once.");
+
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> LEADERSHIP_ALLOWED = ConfigKey.ofBoolean("leadership.allowed", true)
             .doc("Whether a node may lead partitions. Set it to false for a running node to drain it: leadership"
@@ -396,6 +405,7 @@ public final class ServerSettings {
                             FETCH_SESSIONS,
                             DESCRIBE_MAX_PARTITIONS,
                             ELECTION_TIMEOUT_MS,
+                            SESSION_TIMEOUT,
                             LEADERSHIP_ALLOWED,
                             CORDONED_LOG_DIRS,
                             REPLICAS_MOVE_TO,

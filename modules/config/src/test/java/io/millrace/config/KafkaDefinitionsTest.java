@@ -119,6 +119,7 @@ class KafkaDefinitionsTest {
                         "cluster.balance.grace.ms",
                         "cluster.balance.moves",
                         "cluster.listen",
+                        "cluster.session.timeout.ms",
                         "delegation.token.master.key",
                         "delivery.delay",
                         "delivery.delay.ms",

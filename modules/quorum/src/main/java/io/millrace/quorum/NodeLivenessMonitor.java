@@ -43,9 +43,6 @@ final class NodeLivenessMonitor {
 
     private static final long TICK_NS = 100_000_000;
 
-    private static final String NO_HEARTBEAT =
-            "sent no heartbeat for %s s".formatted(Quorum.SESSION_TIMEOUT.toMillis() / 1000.0);
-
     /// After a longer time without a tick, this process is assumed to have been paused.
     private static final long PAUSE_THRESHOLD_NS = 1_000_000_000;
 
@@ -60,6 +57,7 @@ final class NodeLivenessMonitor {
     private static final Duration PREFERRED_ELECTION_INTERVAL = Duration.ofMinutes(1);
 
     private final int self;
+    private final Duration sessionTimeout;
     private final Loop quorumLoop;
     private final Clock clock;
     private final ClusterBalancer.CommandSink controller;
@@ -68,7 +66,7 @@ final class NodeLivenessMonitor {
     private final VoterReconfiguration voterReconfiguration;
     private final ReplicaRemovals replicaRemovals = new ReplicaRemovals(this::hasSilentNode);
     private final LoopPing loopPing;
-    private NodeSessions sessions = new NodeSessions();
+    private NodeSessions sessions;
     private long lastTickNs;
     private long lastHashIndex;
     private long lastPreferredElectionNs;
@@ -82,7 +80,7 @@ final class NodeLivenessMonitor {
     private boolean isStopped;
 
     NodeLivenessMonitor(
-            int self,
+            QuorumContext context,
             Loop quorumLoop,
             Clock clock,
             ClusterBalancer.CommandSink controller,
@@ -90,7 +88,9 @@ final class NodeLivenessMonitor {
             ProcessProbe processProbe,
             VoterReconfiguration voterReconfiguration,
             LoopPing loopPing) {
-        this.self = self;
+        this.self = context.nodeId();
+        this.sessionTimeout = context.sessionTimeout();
+        this.sessions = new NodeSessions(sessionTimeout);
         this.quorumLoop = quorumLoop;
         this.clock = clock;
         this.controller = controller;
@@ -126,7 +126,7 @@ final class NodeLivenessMonitor {
     }
 
     /// Whether a process wants to register at a new address while its predecessor still sends heartbeats. Finding
-    /// that out takes a session timeout, unless the predecessor is fenced.
+    /// that out takes the minimum session timeout, unless the predecessor is fenced.
     Promise<Boolean> isClone(RegisterNode command) {
         var original = metadataCache
                 .newest()
@@ -138,7 +138,7 @@ final class NodeLivenessMonitor {
                 .orElse(null);
         if (original == null) return Promise.completed(false);
         var isClone = new Promise<Boolean>();
-        long timeoutNs = Quorum.SESSION_TIMEOUT.toNanos();
+        long timeoutNs = Quorum.MIN_SESSION_TIMEOUT.toNanos();
         long sinceNs = clock.monotonicNs() + timeoutNs / 2;
         quorumLoop.schedule(
                 timeoutNs,
@@ -170,14 +170,15 @@ final class NodeLivenessMonitor {
         long elapsedNs = nowNs - lastTickNs;
         lastTickNs = nowNs;
         // this process was paused, and the others have given up their connections: all sessions start anew
-        if (elapsedNs > PAUSE_THRESHOLD_NS) sessions = new NodeSessions();
+        if (elapsedNs > PAUSE_THRESHOLD_NS) sessions = new NodeSessions(sessionTimeout);
         else if (!loopPing.isAnyLoopLate(nowNs))
             sessions.onListened(image, Math.min(elapsedNs, MAX_LISTENED_NS), nowNs);
 
         var overdue = sessions.overdue(image);
         if (!overdue.isEmpty()) loopPing.send(nowNs);
         for (var node : overdue) {
-            if (sessions.hasTimedOut(node)) fence(node, NO_HEARTBEAT);
+            if (sessions.hasTimedOut(node))
+                fence(node, "sent no heartbeat for %s s".formatted(sessionTimeout.toMillis() / 1000.0));
             else if (!sessions.hasResponded(node)) contact(node.id());
         }
     }
@@ -207,7 +208,7 @@ final class NodeLivenessMonitor {
     /// The disk of this node does not respond. Event loops that wait for it pass on no heartbeats, so no session
     /// may time out: all start anew.
     void onOwnDiskStalled() {
-        sessions = new NodeSessions();
+        sessions = new NodeSessions(sessionTimeout);
     }
 
     /// @param maxLevel           the highest feature level of a cluster that the node supports

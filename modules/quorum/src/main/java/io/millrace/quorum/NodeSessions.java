@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,8 +17,6 @@ final class NodeSessions {
     /// A node that is silent for longer has missed a heartbeat.
     private static final long OVERDUE_NS = 2 * HeartbeatSender.INTERVAL.toNanos();
 
-    private static final long TIMEOUT_NS = Quorum.SESSION_TIMEOUT.toNanos();
-
     /// @param maxLevel the highest feature level of a cluster that the node supports
     private record Heartbeat(long atNs, int maxLevel) {}
 
@@ -26,13 +25,18 @@ final class NodeSessions {
 
         static final Silence NONE = new Silence(0, false);
 
-        boolean hasTimedOut() {
-            return durationNs > (hasResponded ? 2 * TIMEOUT_NS : TIMEOUT_NS);
+        boolean hasTimedOut(long timeoutNs) {
+            return durationNs > (hasResponded ? 2 * timeoutNs : timeoutNs);
         }
     }
 
     private final Map<Integer, Heartbeat> lastHeartbeats = new TreeMap<>();
     private final Map<Integer, Silence> silences = new TreeMap<>();
+    private final Duration timeout;
+
+    NodeSessions(Duration timeout) {
+        this.timeout = timeout;
+    }
 
     void onHeartbeat(int node, int maxLevel, long nowNs) {
         lastHeartbeats.put(node, new Heartbeat(nowNs, maxLevel));
@@ -71,7 +75,7 @@ final class NodeSessions {
     }
 
     boolean hasTimedOut(Node node) {
-        return silence(node.id()).hasTimedOut();
+        return silence(node.id()).hasTimedOut(timeout.toNanos());
     }
 
     /// Whether an unfenced node was not heard since a time: it may have died. That includes nodes that this
@@ -89,7 +93,7 @@ final class NodeSessions {
     Map<Integer, Integer> maxLevels() {
         var levels = new TreeMap<Integer, Integer>();
         lastHeartbeats.forEach((node, heartbeat) -> {
-            if (!silence(node).hasTimedOut()) levels.put(node, heartbeat.maxLevel());
+            if (!silence(node).hasTimedOut(timeout.toNanos())) levels.put(node, heartbeat.maxLevel());
         });
         return levels;
     }

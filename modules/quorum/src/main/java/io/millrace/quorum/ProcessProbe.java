@@ -27,22 +27,29 @@ final class ProcessProbe {
     private final Loop quorumLoop;
     private final Clock clock;
     private final PeerChannels peerChannels;
+    private final Duration sessionTimeout;
     private final IntConsumer endedListener;
 
     /// When each probe in progress gives up, by node.
     private final Map<Integer, Long> deadlinesNs = new HashMap<>();
 
     /// @param endedListener notified of each node whose process has ended
-    ProcessProbe(Loop quorumLoop, Clock clock, PeerChannels peerChannels, IntConsumer endedListener) {
+    ProcessProbe(
+            Loop quorumLoop,
+            Clock clock,
+            PeerChannels peerChannels,
+            Duration sessionTimeout,
+            IntConsumer endedListener) {
         this.quorumLoop = quorumLoop;
         this.clock = clock;
         this.peerChannels = peerChannels;
+        this.sessionTimeout = sessionTimeout;
         this.endedListener = endedListener;
     }
 
     /// Starts to probe a node. If that is in progress already, it continues for longer.
     void start(int node) {
-        if (deadlinesNs.put(node, clock.monotonicNs() + Quorum.SESSION_TIMEOUT.toNanos()) == null) probe(node);
+        if (deadlinesNs.put(node, clock.monotonicNs() + sessionTimeout.toNanos()) == null) probe(node);
     }
 
     private void probe(int node) {

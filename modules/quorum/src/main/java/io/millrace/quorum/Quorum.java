@@ -35,9 +35,11 @@ import org.slf4j.LoggerFactory;
 /// passed on when this node's image includes everything that it depends on.
 public final class Quorum implements AutoCloseable {
 
-    /// Session timeout: the controller fences a node that has sent no heartbeat for so long. Then other replicas
-    /// lead its partitions.
-    public static final Duration SESSION_TIMEOUT = Duration.ofMillis(2_500);
+    /// No controller fences a silent node sooner; see [QuorumContext#sessionTimeout].
+    ///
+    /// A node that is cut off cannot know the setting of the next controller. So whether a contact with the quorum
+    /// is recent depends on this minimum, never on the node's own setting.
+    public static final Duration MIN_SESSION_TIMEOUT = Duration.ofMillis(2_500);
 
     private static final int MAX_RETRIES = 3;
     private static final long RETRY_TIMEOUT_NS = ControllerForwarder.RETRY_TIMEOUT.toNanos();

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.rpc.PeerServer;
 import io.millrace.rpc.RpcChannelFactory;
+import java.time.Duration;
 
 /// Everything that the quorum of a node needs from the node.
 ///
@@ -12,6 +13,8 @@ import io.millrace.rpc.RpcChannelFactory;
 /// @param channelFactory opens channels to other nodes
 /// @param peerServer     receives the requests of other nodes
 /// @param peerAddresses  the addresses of the other nodes
+/// @param sessionTimeout as the controller, this node fences a node that has sent no heartbeat for so long; at
+///                       least [Quorum#MIN_SESSION_TIMEOUT]
 public record QuorumContext(
         int nodeId,
         String clusterId,
@@ -19,4 +22,11 @@ public record QuorumContext(
         VoterStorage storage,
         RpcChannelFactory channelFactory,
         PeerServer peerServer,
-        PeerAddresses peerAddresses) {}
+        PeerAddresses peerAddresses,
+        Duration sessionTimeout) {
+
+    public QuorumContext {
+        if (sessionTimeout.compareTo(Quorum.MIN_SESSION_TIMEOUT) < 0)
+            throw new IllegalArgumentException("the session timeout is too short: " + sessionTimeout);
+    }
+}

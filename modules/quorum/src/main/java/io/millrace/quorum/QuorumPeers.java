@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumPeers {
 
     /// After this time without a quorum, replicas serve readers on their own. Longer than an election takes.
-    private static final Duration QUORUM_LOST_AFTER = Quorum.SESSION_TIMEOUT.multipliedBy(2);
+    private static final Duration QUORUM_LOST_AFTER = Quorum.MIN_SESSION_TIMEOUT.multipliedBy(2);
 
     private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MAY_RETIRE_TIMEOUT = Duration.ofSeconds(5);
@@ -97,7 +97,8 @@ public final class QuorumPeers {
                 () -> ControllerLocator.searchOrder(context.peerAddresses().others(), quorum.image()),
                 this::isRaftLeader);
         this.peerChannels = new PeerChannels(context.channelFactory(), context.peerAddresses(), quorumLoop);
-        this.processProbe = new ProcessProbe(quorumLoop, clock, peerChannels, this::onProcessEnded);
+        this.processProbe =
+                new ProcessProbe(quorumLoop, clock, peerChannels, context.sessionTimeout(), this::onProcessEnded);
         this.controllerForwarder = new ControllerForwarder(
                 quorumLoop, clock, metadataCache, controllerLocator, peerChannels, quorum::tryDecide);
         this.localVoter = new LocalVoter(context, quorum, quorumLoop, clock, peerChannels, this::askMayRetireVoter);
@@ -168,14 +169,7 @@ public final class QuorumPeers {
         var reconfiguration =
                 new VoterReconfiguration(context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels);
         var monitor = new NodeLivenessMonitor(
-                context.nodeId(),
-                quorumLoop,
-                clock,
-                quorum::tryDecide,
-                metadataCache,
-                processProbe,
-                reconfiguration,
-                loopPing);
+                context, quorumLoop, clock, quorum::tryDecide, metadataCache, processProbe, reconfiguration, loopPing);
         livenessMonitor = monitor;
         monitor.start();
         if (balanceContext != null) startBalancer(balanceContext);

@@ -83,7 +83,7 @@ final class VoterReconfiguration {
     VoterContacts contacts() {
         var state = log.state();
         var inContact = state.voterStatuses().stream()
-                .filter(voter -> voter.contactAgeMs() < Quorum.SESSION_TIMEOUT.toMillis())
+                .filter(voter -> voter.contactAgeMs() < Quorum.MIN_SESSION_TIMEOUT.toMillis())
                 .map(voter -> voter.node())
                 .toList();
         return new VoterContacts(state.voters(), inContact, pendingVoters);

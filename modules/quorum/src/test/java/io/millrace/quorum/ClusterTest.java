@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,13 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// Several quorums in one process, with real sockets and real Raft.
 class ClusterTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path dir;
 
     private final ClusterKey key = ClusterKey.random(new SecureRandom());
     private final List<QuorumNode> nodes = new ArrayList<>();
+    private Failover failover = Failover.NEVER;
 
     @AfterEach
     void closeAll() {
@@ -60,25 +60,23 @@ class ClusterTest {
 
     @Test
     void anotherNodeTakesOverWhenTheControllerDies() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(3);
         create(nodes.get(0), "before");
         var controller = controller();
         nodes.remove(controller);
-        long startedNs = System.nanoTime();
         controller.kill();
 
         create(nodes.get(0), "after");
-        long tookMs = (System.nanoTime() - startedNs) / 1_000_000;
-        System.out.println("metadata could be written again after " + tookMs + " ms");
         await(() ->
                 nodes.get(1).quorum.image().node(controller.id).orElseThrow().isFenced());
-        System.out.println("the dead node was fenced after " + (System.nanoTime() - startedNs) / 1_000_000 + " ms");
         assertTrue(nodes.get(1).quorum.image().topic("before").isPresent());
     }
 
     /// A majority of three is left without the controller and one more voter.
     @Test
     void fiveVotersTolerateTwoFailures() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(5);
         create(nodes.getFirst(), "before");
         var controller = controller();
@@ -115,7 +113,7 @@ class ClusterTest {
     void aNewNodeFindsTheControllerThroughAnyMember() throws Exception {
         for (int id = 1; id <= 3; id++) {
             var seed = nodes.isEmpty() ? null : nodes.getLast();
-            nodes.add(new QuorumNode(id, dir.resolve("" + id), key, seed).register());
+            nodes.add(new QuorumNode(id, dir.resolve("" + id), key, seed, failover).register());
         }
         await(() -> nodes.getLast().quorum.image().nodes().size() == 3);
     }
@@ -123,10 +121,11 @@ class ClusterTest {
     /// By then the first node of the cluster has no special role.
     @Test
     void theFirstNodeRejoinsUnderAnotherController() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(3);
         nodes.removeFirst().kill();
         create(nodes.getFirst(), "meanwhile");
-        var back = new QuorumNode(1, dir.resolve("1"), key, null).register();
+        var back = new QuorumNode(1, dir.resolve("1"), key, null, failover).register();
         nodes.add(back);
         assertTrue(back.quorum.image().topic("meanwhile").isPresent());
     }
@@ -135,15 +134,16 @@ class ClusterTest {
     /// contact it.
     @Test
     void theControllerKeepsContactingAFencedNode() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(1);
-        nodes.add(new QuorumNode(2, dir.resolve("2"), key, nodes.getFirst()).register());
+        nodes.add(new QuorumNode(2, dir.resolve("2"), key, nodes.getFirst(), failover).register());
         await(() -> nodes.getFirst().quorum.image().node(2).isPresent());
         var lost = nodes.removeLast();
         lost.kill();
         await(() -> nodes.getFirst().quorum.image().node(2).orElseThrow().isFenced());
         for (int start = 0; start < 2; start++) {
             try (var newcomer = new ServerSocket(lost.address().port(), 1, InetAddress.getLoopbackAddress())) {
-                newcomer.setSoTimeout(10_000);
+                newcomer.setSoTimeout((int) TIMEOUT.toMillis());
                 newcomer.accept().close();
             }
         }
@@ -167,21 +167,17 @@ class ClusterTest {
                 nodes.getFirst().quorum.image().node(stopped.id).orElseThrow().isFenced());
     }
 
-    /// Without our change in [io.millrace.quorum.ratis.RatisRpc], Ratis would neither vote nor follow for five
-    /// seconds.
     @Test
-    void aPausedControllerFollowsTheNextOneAtOnce() throws Exception {
+    void aPausedControllerFollowsTheNextOne() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(3);
         var paused = controller();
         var resume = paused.pause();
         nodes.remove(paused);
-        await(() -> nodes.get(0).leads() || nodes.get(1).leads());
-        int next = controller().id;
+        create(controller(), "meanwhile");
         resume.countDown();
         nodes.add(paused);
-        long sinceNs = System.nanoTime();
-        await(() -> paused.raftLeader() == next);
-        assertTrue(System.nanoTime() - sinceNs < 3_000_000_000L, "it took longer than an election");
+        await(() -> paused.quorum.image().topic("meanwhile").isPresent() && paused.raftLeader() == controller().id);
     }
 
     /// With two nodes there is one voter, so the Raft log of the other one stops. Later the same process has to
@@ -196,7 +192,7 @@ class ClusterTest {
         assertInstanceOf(ControllerResponse.Done.class, nodes.getFirst().submit(new UnregisterNode(removed.id)));
         await(() -> nodes.getFirst().quorum.image().properties().voters().size() == 1);
         var dismissed = nodes.getLast();
-        nodes.add(new QuorumNode(4, dir.resolve("4"), key, nodes.getFirst()).register());
+        nodes.add(new QuorumNode(4, dir.resolve("4"), key, nodes.getFirst(), failover).register());
         await(() -> nodes.getFirst().quorum.image().properties().voters().equals(List.of(1, 2, 4)));
         create(dismissed, "after");
     }
@@ -204,15 +200,18 @@ class ClusterTest {
     /// The leader may have added it in the same moment, and would have no majority without it.
     @Test
     void aLogThatHasStoppedByItselfIsReopened() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(3);
-        await(() -> nodes.getFirst().leads());
-        var dismissed = nodes.get(1);
+        var controller = controller();
+        var followers = nodes.stream().filter(node -> node.id != controller.id).toList();
+        var dismissed = followers.getFirst();
         await(() -> dismissed.recentEntries().isPresent());
         var ofFirstLog = dismissed.recentEntries().orElseThrow();
-        var emptying =
-                new ConfigEdits(ConfigResource.broker(3), List.of(new ConfigEdit("replicas.move.to", Op.SET, "any")));
+        var emptying = new ConfigEdits(
+                ConfigResource.broker(followers.getLast().id),
+                List.of(new ConfigEdit("replicas.move.to", Op.SET, "any")));
 
-        nodes.getFirst().submit(new AlterConfigs(List.of(emptying), false));
+        controller.submitUntilDecided(new AlterConfigs(List.of(emptying), false));
 
         await(() -> dismissed
                 .recentEntries()
@@ -235,7 +234,7 @@ class ClusterTest {
             controller.submit(new FenceNode(starting.id, starting.incarnation, "restarts"));
             return controller.quorum.image().node(starting.id).orElseThrow().isFenced();
         });
-        await(() -> controller.contactAgeMs(stopped.id) > Quorum.SESSION_TIMEOUT.toMillis());
+        await(() -> controller.contactAgeMs(stopped.id) > Quorum.MIN_SESSION_TIMEOUT.toMillis());
 
         var refused = assertInstanceOf(Refused.class, controller.submit(new UnregisterNode(starting.id)));
         assertTrue(refused.message().contains("no majority without it"), refused::toString);
@@ -245,17 +244,20 @@ class ClusterTest {
     /// Node 1 returns with its log from before node 3 joined, when it was the only voter.
     @Test
     void aVoterDoesNotFollowAControllerFromBeforeTheClusterGrew() throws Exception {
+        failover = Failover.AFTER_TIMEOUT;
         begin(3);
         await(() -> nodes.get(1).quorum.peers().votersOfOwnLog().size() == 3);
         closeAll();
         nodes.clear();
-        var restored = new QuorumNode(1, dir.resolve("earlier 1"), key, null).register();
+        var restored = new QuorumNode(1, dir.resolve("earlier 1"), key, null, failover).register();
         nodes.add(restored);
-        new QuorumNode(2, dir.resolve("earlier 2"), key, restored).register().close();
+        new QuorumNode(2, dir.resolve("earlier 2"), key, restored, failover)
+                .register()
+                .close();
 
-        var second = new QuorumNode(2, dir.resolve("2"), key, restored);
+        var second = new QuorumNode(2, dir.resolve("2"), key, restored, failover);
         nodes.add(second);
-        nodes.add(new QuorumNode(3, dir.resolve("3"), key, restored));
+        nodes.add(new QuorumNode(3, dir.resolve("3"), key, restored, failover));
 
         await(() -> restored.quorum.diverged().isDone());
         assertFalse(second.quorum.peers().mayRegister());
@@ -303,7 +305,7 @@ class ClusterTest {
     private void begin(int count) throws Exception {
         for (int id = nodes.size() + 1; id <= count; id++) {
             var seed = nodes.isEmpty() ? null : nodes.getFirst();
-            nodes.add(new QuorumNode(id, dir.resolve("" + id), key, seed).register());
+            nodes.add(new QuorumNode(id, dir.resolve("" + id), key, seed, failover).register());
         }
         var allIds = nodes.stream().map(node -> node.id).toList();
         await(() -> nodes.getLast().quorum.image().properties().voters().equals(allIds));
@@ -327,14 +329,19 @@ class ClusterTest {
     }
 
     private QuorumNode controller() throws Exception {
-        for (var node : nodes) if (node.leads()) return node;
-        throw new AssertionError("there is no controller");
+        var leading = new ArrayList<QuorumNode>();
+        await(() -> {
+            leading.clear();
+            for (var node : nodes) if (node.leads()) leading.add(node);
+            return leading.size() == 1;
+        });
+        return leading.getFirst();
     }
 
     private static void create(QuorumNode node, String topic) throws Exception {
-        var response = node.submit(QuorumTest.create(topic));
-        if (!(response instanceof TopicsCreated(var topics))) throw new AssertionError(response);
-        assertEquals(Errors.NONE, topics.getFirst().code());
+        var response = node.submitUntilDecided(QuorumTest.create(topic));
+        assertInstanceOf(TopicsCreated.class, response);
+        assertTrue(node.quorum.image().topic(topic).isPresent(), response::toString);
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {

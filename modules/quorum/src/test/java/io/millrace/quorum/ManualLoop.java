@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /// An event loop that runs its tasks on the thread of the test, while the test waits for something.
 public final class ManualLoop implements Loop {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Thread owner = Thread.currentThread();

@@ -20,7 +20,7 @@ class NodeSessionsTest {
     private static final Node NODE = node(NodeState.ACTIVE);
 
     private final TimedLoop loop = new TimedLoop();
-    private final NodeSessions sessions = new NodeSessions();
+    private NodeSessions sessions = new NodeSessions(Quorum.MIN_SESSION_TIMEOUT);
 
     private static Node node(NodeState state) {
         return new Node(2, new Uuid(2, 1), new Uuid(2, 2), "", List.of(), state);
@@ -40,6 +40,15 @@ class NodeSessionsTest {
         sessions.onHeartbeat(2, 1, loop.monotonicNs());
         loop.runFor(Duration.ofMinutes(1));
         listen(2_500);
+        assertFalse(sessions.hasTimedOut(NODE));
+        listen(1);
+        assertTrue(sessions.hasTimedOut(NODE));
+    }
+
+    @Test
+    void theTimeoutCanBeRaised() {
+        sessions = new NodeSessions(Duration.ofMinutes(1));
+        listen(60_000);
         assertFalse(sessions.hasTimedOut(NODE));
         listen(1);
         assertTrue(sessions.hasTimedOut(NODE));

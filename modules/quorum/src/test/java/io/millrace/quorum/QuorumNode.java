@@ -18,7 +18,6 @@ import io.millrace.net.FrameHandler;
 import io.millrace.net.Listener;
 import io.millrace.net.NetLimits;
 import io.millrace.net.OutboundFrame;
-import io.millrace.quorum.ratis.RatisStorage;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
@@ -36,6 +35,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +44,8 @@ final class QuorumNode implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private static final int MAX_TRIES = 10;
+
     final int id;
     final Quorum quorum;
     final Uuid incarnation = Uuid.randomUuid();
@@ -51,7 +53,7 @@ final class QuorumNode implements AutoCloseable {
     private final Listener listener;
 
     /// @param seed a node of the cluster, whose address this one knows; null for the first node
-    QuorumNode(int id, Path dir, ClusterKey key, @Nullable QuorumNode seed) throws IOException {
+    QuorumNode(int id, Path dir, ClusterKey key, @Nullable QuorumNode seed, Failover failover) throws IOException {
         this.id = id;
         var clock = new RealClock();
         Files.createDirectories(dir);
@@ -69,10 +71,11 @@ final class QuorumNode implements AutoCloseable {
                 id,
                 "one",
                 seed == null,
-                new RatisStorage(dir.resolve("metadata"), "one", id),
+                failover.openStorage(dir.resolve("metadata"), "one", id),
                 channelFactory,
                 server,
-                addresses);
+                addresses,
+                failover.sessionTimeout);
         quorum = Quorum.join(context, new Controller(new PermissiveConfigSchema()), loops.get(0), clock, TIMEOUT);
     }
 
@@ -83,7 +86,7 @@ final class QuorumNode implements AutoCloseable {
         ControllerResponse response;
         do {
             // a restarted node may not have fetched its own registration yet
-            response = submit(register.replacingNodeIn(quorum.image()));
+            response = submitUntilDecided(register.replacingNodeIn(quorum.image()));
         } while (response instanceof Refused(var code, var _) && code == Errors.STALE_BROKER_EPOCH);
         if (!(response instanceof ControllerResponse.Done)) throw new AssertionError(response);
         quorum.peers().startHeartbeats(incarnation, () -> LogDirStatus.WRITABLE);
@@ -100,6 +103,16 @@ final class QuorumNode implements AutoCloseable {
         var loop = loops.get(0);
         loop.execute(() -> quorum.submit(command, loop).thenAccept(result::complete));
         return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /// Repeats a command that finds no controller in time, or loses it. The command may be applied twice.
+    ControllerResponse submitUntilDecided(ControllerCommand command) throws Exception {
+        for (int tries = 1; ; tries++) {
+            var response = submit(command);
+            boolean isRetriable =
+                    response instanceof Refused(var code, var _) && code.exception() instanceof RetriableException;
+            if (!isRetriable || tries == MAX_TRIES) return response;
+        }
     }
 
     /// Whether it is the controller.

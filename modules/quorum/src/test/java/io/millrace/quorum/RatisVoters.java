@@ -24,7 +24,7 @@ final class RatisVoters implements VotersEnvironment {
 
     private final ManualLoop loop = new ManualLoop();
     private final Path dir;
-    private final StorageFactory storageFactory;
+    private StorageFactory storageFactory;
     private final Map<Integer, MetadataLog> logs = new ConcurrentHashMap<>();
     private final Set<Integer> isolatedNodes = ConcurrentHashMap.newKeySet();
     private final AtomicInteger undeliveredCount = new AtomicInteger();
@@ -60,6 +60,11 @@ final class RatisVoters implements VotersEnvironment {
             logs.put(node, log);
             return log;
         }
+    }
+
+    @Override
+    public void preventFailover() {
+        storageFactory = Failover.NEVER::openStorage;
     }
 
     /// The number of messages to nodes that do not exist.

@@ -48,7 +48,7 @@ class ReplicaRemovalsTest {
     private static final Uuid ORDERS = new Uuid(7, 7);
     private static final ControllerCommand REMOVAL = new UnregisterNode(1);
 
-    private final NodeSessions sessions = new NodeSessions();
+    private final NodeSessions sessions = new NodeSessions(Quorum.MIN_SESSION_TIMEOUT);
     private long nowNs;
     private final ReplicaRemovals removals = new ReplicaRemovals(sessions::hasSilentNode);
     private final ClusterImage image = imageWithNode(NodeState.ACTIVE);

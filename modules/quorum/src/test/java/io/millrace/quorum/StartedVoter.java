@@ -24,4 +24,15 @@ record StartedVoter(int node, MetadataLog log, RecordingReader reader) {
     public String toString() {
         return "node %d with events %s and entries %s".formatted(node, reader.events(), reader.entries());
     }
+
+    /// Commits an entry at this leader, unless an earlier attempt has. False if the leadership has ended.
+    boolean tryCommit(String entry, VotersEnvironment world) {
+        long term = term();
+        if (reader.entries().contains(entry)) return true;
+        var outcome = propose(entry, world);
+        world.runUntil(outcome::isDone);
+        if (outcome.value() instanceof MetadataLog.Committed) return true;
+        world.runUntil(() -> !leads() || term() != term);
+        return false;
+    }
 }

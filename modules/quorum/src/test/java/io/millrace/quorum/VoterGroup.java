@@ -74,12 +74,8 @@ final class VoterGroup implements AutoCloseable {
     }
 
     void commit(String entry) {
-        for (int tries = 0; ; tries++) {
-            var outcome = leader().propose(entry, world);
-            world.runUntil(outcome::isDone);
-            if (outcome.value() instanceof Committed) break;
-            if (tries > MAX_TRIES) throw new AssertionError(entry + " is not committed: " + outcome.value());
-        }
+        for (int tries = 0; !leader().tryCommit(entry, world); tries++)
+            if (tries > MAX_TRIES) throw new AssertionError(entry + " is not committed");
         var entries = new ArrayList<>(acknowledged.entries());
         entries.add(entry);
         acknowledged = new Acknowledged(entries, acknowledged.term());

@@ -51,7 +51,7 @@ public abstract class VotersContract {
 
     @Test
     void allVotersReadTheSameEntriesAtTheSameIndexes() throws IOException {
-        three();
+        threeWithoutFailover();
         var leader = leader();
         var outcomes = numbered(0, 100).stream()
                 .map(entry -> leader.propose(entry, world))
@@ -67,7 +67,7 @@ public abstract class VotersContract {
 
     @Test
     void aFollowerAcceptsNoProposals() throws IOException {
-        three();
+        threeWithoutFailover();
         var follower = followers().getFirst();
         assertInstanceOf(Lost.class, await(follower.propose("of a follower", world)));
         commit("of the leader");
@@ -95,7 +95,7 @@ public abstract class VotersContract {
         var deposed = leader();
         world.isolate(deposed.node());
         var lost = deposed.propose("in vain", world);
-        commitAt(leaderAmong(followersOf(deposed)), "after");
+        commitAmong(followersOf(deposed), "after");
         world.runUntil(() -> !deposed.leads());
         assertInstanceOf(Lost.class, await(lost));
         assertInstanceOf(Lost.class, await(deposed.propose("too late", world)));
@@ -141,7 +141,7 @@ public abstract class VotersContract {
 
     @Test
     void aRestartedVoterReadsAllEntriesAgain() throws IOException {
-        three();
+        threeWithoutFailover();
         commit("before");
         untilAllRead(List.of("before"));
         var away = followers().getFirst();
@@ -175,7 +175,7 @@ public abstract class VotersContract {
 
     @Test
     void aVoterCanBeReplaced() throws IOException {
-        three();
+        threeWithoutFailover();
         commit("before");
         var leader = leader();
         var out = followersOf(leader).getFirst();
@@ -184,7 +184,7 @@ public abstract class VotersContract {
                 .filter(node -> node != out.node())
                 .boxed()
                 .toList();
-        vote(leader, wanted);
+        vote(wanted);
         assertEquals(wanted, leader.log().state().voters());
         voters.remove(out);
         out.log().close();
@@ -195,14 +195,14 @@ public abstract class VotersContract {
 
     @Test
     void onlyTheLeaderCanChangeTheVoters() throws IOException {
-        three();
+        threeWithoutFailover();
         assertInstanceOf(Lost.class, await(followers().getFirst().log().changeVoters(List.of(1), world)));
         assertEquals(List.of(1, 2, 3), leader().log().state().voters());
     }
 
     @Test
     void aVoterThatStartsAnElectionBecomesTheLeader() throws IOException {
-        three();
+        threeWithoutFailover();
         commit("before");
         untilAllRead(List.of("before"));
         var before = leader();
@@ -211,13 +211,13 @@ public abstract class VotersContract {
         next.log().startElection();
         world.runUntil(() -> next.leads() && !before.leads());
         assertTrue(next.term() > before.term(), () -> next + " after " + before);
-        commitAt(next, "after");
+        commitAmong(List.of(next), "after");
         untilAllRead(List.of("before", "after"));
     }
 
     @Test
     void theLeaderReportsTheStateOfTheQuorum() throws IOException {
-        three();
+        threeWithoutFailover();
         commit("some");
         var leader = leader();
         world.runUntil(() -> leader.log().state().contactAgeMs() < MAX_CONTACT_AGE_MS);
@@ -235,17 +235,23 @@ public abstract class VotersContract {
         }
     }
 
+    final void threeWithoutFailover() throws IOException {
+        world.preventFailover();
+        three();
+    }
+
+    /// On a busy machine, these voters may elect another leader at any moment.
     final void three() throws IOException {
         var first = open(1);
         world.runUntil(first::leads);
         open(2);
         open(3);
-        vote(first, List.of(1, 2, 3));
+        vote(List.of(1, 2, 3));
     }
 
     /// Retries, because a new voter on a busy machine may not respond in time.
-    private void vote(StartedVoter leader, List<Integer> nodes) {
-        for (int tries = 1; !(await(leader.log().changeVoters(nodes, world)) instanceof Committed); tries++)
+    final void vote(List<Integer> nodes) {
+        for (int tries = 1; !(await(leader().log().changeVoters(nodes, world)) instanceof Committed); tries++)
             assertTrue(tries < MAX_TRIES, () -> "cannot change the voters to " + nodes);
     }
 
@@ -290,11 +296,12 @@ public abstract class VotersContract {
     }
 
     final void commit(String entry) {
-        commitAt(leader(), entry);
+        commitAmong(voters, entry);
     }
 
-    private void commitAt(StartedVoter leader, String entry) {
-        assertInstanceOf(Committed.class, await(leader.propose(entry, world)));
+    private void commitAmong(List<StartedVoter> some, String entry) {
+        for (int tries = 1; !leaderAmong(some).tryCommit(entry, world); tries++)
+            assertTrue(tries < MAX_TRIES, () -> "cannot commit " + entry);
     }
 
     private Outcome await(Promise<Outcome> promise) {

@@ -10,6 +10,9 @@ public interface VotersEnvironment extends Executor, AutoCloseable {
     /// The log of a node, on the same disk every time; not started yet.
     MetadataLog createLog(int node);
 
+    /// Logs that are created from now on keep their leader however busy the machine is.
+    default void preventFailover() {}
+
     /// Disconnects a node from all others, in both directions.
     void isolate(int node);
 

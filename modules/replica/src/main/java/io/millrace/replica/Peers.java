@@ -27,8 +27,8 @@ public interface Peers {
         return -1;
     }
 
-    /// Whether the metadata quorum has responded within half a session timeout. If not, other nodes may have taken
-    /// over the partitions that this node leads, so nothing may be acknowledged as committed.
+    /// Whether the metadata quorum has responded within half the minimum session timeout. If not, other nodes may
+    /// have taken over the partitions that this node leads, so nothing may be acknowledged as committed.
     ///
     /// @param index of the caller's metadata image: it must be at least as new as the quorum's was at that
     ///              response

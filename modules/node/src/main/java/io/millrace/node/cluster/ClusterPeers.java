@@ -27,7 +27,7 @@ public record ClusterPeers(
         Quorum quorum, RpcChannelFactory channels, PeerAddresses addresses, RemoteLeaderEndpoint.Follower follower)
         implements Peers {
 
-    private static final Duration QUORUM_CONTACT_TIMEOUT = Quorum.SESSION_TIMEOUT.dividedBy(2);
+    private static final Duration QUORUM_CONTACT_TIMEOUT = Quorum.MIN_SESSION_TIMEOUT.dividedBy(2);
 
     @Override
     public Promise<ControllerResponse> sendCommand(ControllerCommand command, Loop loop) {

@@ -111,7 +111,8 @@ public final class PeerNetwork implements AutoCloseable {
                                     config.values().get(ServerSettings.RESTART_WAIT))),
                     new RpcChannelFactory(loops, key, () -> self),
                     peerServer,
-                    peerAddresses);
+                    peerAddresses,
+                    config.values().get(ServerSettings.SESSION_TIMEOUT));
             var listener = loops.listen(address, PeerAddresses.LISTENER, peerServer);
             return new PeerNetwork(context, defaultHost, advertisedAddress, conflict, listener);
         } catch (IOException e) {

@@ -76,10 +76,10 @@ public final class RecoverCommand {
         else printOutcome(plan);
     }
 
-    /// A node notices only after a session timeout that it has no quorum, also when it has just started.
+    /// A node notices only after the minimum session timeout that it has no quorum, also after its start.
     private RecoveryPlan plan() throws RecoveryException, IOException, InterruptedException {
         var reports = survivors.survey();
-        long deadlineNs = clock.monotonicNs() + 2 * Quorum.SESSION_TIMEOUT.toNanos();
+        long deadlineNs = clock.monotonicNs() + 2 * Quorum.MIN_SESSION_TIMEOUT.toNanos();
         while (reports.stream().anyMatch(SurvivorReport::hasQuorum) && clock.monotonicNs() - deadlineNs < 0) {
             RecoveryPlan.refuseIfMajorityRuns(reports);
             Thread.sleep(POLL_INTERVAL);

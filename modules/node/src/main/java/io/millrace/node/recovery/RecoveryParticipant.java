@@ -107,7 +107,7 @@ public final class RecoveryParticipant {
     }
 
     boolean hasQuorum() {
-        return quorum.peers().hadQuorumContactWithin(Quorum.SESSION_TIMEOUT, Long.MAX_VALUE);
+        return quorum.peers().hadQuorumContactWithin(Quorum.MIN_SESSION_TIMEOUT, Long.MAX_VALUE);
     }
 
     private Promise<ByteBuffer> respond(RpcCaller caller, Supplier<ByteBuffer> work) {

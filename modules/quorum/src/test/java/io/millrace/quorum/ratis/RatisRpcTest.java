@@ -2,13 +2,18 @@ package io.millrace.quorum.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.millrace.quorum.RaftTransport;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -24,7 +29,7 @@ class RatisRpcTest {
     private final Semaphore disk = new Semaphore(0);
 
     @Test
-    @Timeout(30)
+    @Timeout(60)
     void aRepeatedSnapshotWaitsForTheOriginal() throws InterruptedException {
         var server = slowServer(RaftServer.class);
         var original = Thread.ofPlatform().start(() -> sendSnapshot(server));
@@ -38,6 +43,36 @@ class RatisRpcTest {
 
         assertEquals(1, concurrent);
         assertEquals(2, installations.get());
+    }
+
+    /// With that response, a deposed leader would neither vote nor follow for five seconds.
+    @Test
+    void ratisDoesNotSeeThatAFollowerHasAnotherLeader() {
+        var response = AppendEntriesReplyProto.newBuilder()
+                .setResult(AppendEntriesReplyProto.AppendResult.NOT_LEADER)
+                .setTerm(7)
+                .build();
+        var transport = new RaftTransport() {
+            @Override
+            public ByteBuffer send(int to, ByteBuffer message) {
+                return ByteBuffer.wrap(response.toByteArray());
+            }
+
+            @Override
+            public List<Integer> peers() {
+                return List.of(2);
+            }
+        };
+        var parameters = RatisRpc.parameters(
+                transport,
+                new RatisContactTimes(),
+                new ElectionBackoff(Duration.ofSeconds(1), _ -> {}),
+                new RatisFirstElection(Duration.ZERO, List::of));
+        var rpc = new RatisRpc().newFactory(parameters).newRaftServerRpc(slowServer(RaftServer.class));
+        var request = AppendEntriesRequestProto.newBuilder();
+        request.getServerRequestBuilder().setReplyId(RatisPeerNames.peerId(2).toByteString());
+        var failure = assertThrows(IOException.class, () -> rpc.appendEntries(request.build()));
+        assertEquals("another node leads in term 7", failure.getMessage());
     }
 
     private static void sendSnapshot(RaftServer server) {

@@ -242,7 +242,8 @@ final class ClusterNode {
                     voterStorage.openFor(host.simulation().raft(), process),
                     channelFactory,
                     peerServer,
-                    peerAddresses);
+                    peerAddresses,
+                    Quorum.MIN_SESSION_TIMEOUT);
             this.quorum = Quorum.open(quorumContext, new Controller(settings.configSchema()), mainLoop, host.clock());
             host.simulation().network().listen(process, CLUSTER_PORT, PeerAddresses.LISTENER, peerServer);
             compareImagesAfter(0);
