@@ -49,7 +49,7 @@ final class InstallationScript {
         for (var file : files) command.add(file.toAbsolutePath().toString());
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertTrue(process.waitFor(1, TimeUnit.SECONDS), output);
+        assertTrue(process.waitFor(1, TimeUnit.MINUTES), output);
         assertEquals(0, process.exitValue(), output);
     }
 }

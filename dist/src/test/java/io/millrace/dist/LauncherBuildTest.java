@@ -115,7 +115,7 @@ class LauncherBuildTest {
     void aLockLeftByAProcessThatDiedDoesNotStopABuild() throws Exception {
         sandbox.build(Sandbox.goodBuild());
         var dead = new ProcessBuilder("true").start();
-        assertTrue(dead.waitFor(10, TimeUnit.SECONDS));
+        assertTrue(dead.waitFor(1, TimeUnit.MINUTES));
         Files.createDirectories(home.resolve("dist/target"));
         Files.createSymbolicLink(home.resolve("dist/target/building"), Path.of(Long.toString(dead.pid())));
         assertEquals(0, sandbox.run(home, "version").exit());

@@ -1,5 +1,6 @@
 package io.millrace.dist;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -160,7 +161,7 @@ final class Sandbox {
     void machine(Path home, int cores, int memoryGib) throws IOException {
         installLauncher(home);
         var launcher = home.resolve("bin/millrace");
-        Files.writeString(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", path("root") + "$0"));
+        script(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", path("root") + "$0"));
         write("root/proc/meminfo", "MemTotal: " + (memoryGib << 20) + " kB");
         script(path("tools/nproc"), "#!/bin/sh\necho " + cores + "\n");
     }
@@ -241,10 +242,21 @@ final class Sandbox {
         boolean met() throws IOException;
     }
 
-    /// Writes an executable file.
+    /// Writes an executable file that can be run at once. A process that another test starts would inherit a
+    /// descriptor of this JVM for a moment, and the file would be "busy". So another process writes it.
     static void script(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
-        Files.writeString(file, text);
+        var writer = new ProcessBuilder("tee", file.toString())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try (var input = writer.outputWriter(StandardCharsets.UTF_8)) {
+            input.write(text);
+        }
+        assertEquals(0, writer.onExit().join().exitValue(), () -> "cannot write " + file);
+        makeExecutable(file);
+    }
+
+    private static void makeExecutable(Path file) throws IOException {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
@@ -260,7 +272,8 @@ final class Sandbox {
         for (var folder : List.of("/usr/bin", "/bin")) {
             var tool = Path.of(folder, name);
             if (!Files.exists(tool)) continue;
-            script(path("tools").resolve(name), "#!/bin/sh\nexec " + tool + " \"$@\"\n");
+            var wrapper = Files.createDirectories(path("tools")).resolve(name);
+            makeExecutable(Files.writeString(wrapper, "#!/bin/sh\nexec " + tool + " \"$@\"\n"));
             return;
         }
         throw new IOException("this system has no " + name);

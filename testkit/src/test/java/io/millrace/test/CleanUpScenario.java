@@ -11,8 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("full")
+@Isolated("counts the children of this process")
 class CleanUpScenario {
 
     /// A test that never closes its cluster. Its node is paused, so the node cannot end by itself.

@@ -39,6 +39,8 @@ public final class FakeBrokerWithoutController implements AutoCloseable {
             ApiKeys.FIND_COORDINATOR,
             ApiKeys.INIT_PRODUCER_ID);
 
+    private static final int MAX_FRAME_BYTES = 1 << 20;
+
     private final ServerSocket serverSocket;
     private final Predicate<ApiKeys> accepted;
 
@@ -52,6 +54,10 @@ public final class FakeBrokerWithoutController implements AutoCloseable {
         this.accepted = accepted;
         serverSocket = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::acceptClients);
+    }
+
+    public int port() {
+        return serverSocket.getLocalPort();
     }
 
     public String address() {
@@ -74,7 +80,9 @@ public final class FakeBrokerWithoutController implements AutoCloseable {
             var in = new DataInputStream(client.getInputStream());
             var out = client.getOutputStream();
             while (true) {
-                var frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+                int frameBytes = in.readInt();
+                if (frameBytes > MAX_FRAME_BYTES) return; // the start of a TLS handshake
+                var frame = ByteBuffer.wrap(in.readNBytes(frameBytes));
                 var header = RequestHeader.parse(frame);
                 if (!accepted.test(header.apiKey())) return;
                 var request = AbstractRequest.parseRequest(

@@ -11,13 +11,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,11 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the parsing of command lines, help, error messages and exit codes, without a broker.
 class MainTest {
 
-    /// The address of a port that refuses connections: it was bound and closed again.
-    private static String closedPort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
+    /// Holds a port without listening, so that no other test gets it.
+    @AutoClose
+    private final Socket portHolder = new Socket();
+
+    /// The address of a port that refuses connections.
+    private String closedPort() throws IOException {
+        if (!portHolder.isBound()) portHolder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return "127.0.0.1:" + portHolder.getLocalPort();
     }
 
     @Test

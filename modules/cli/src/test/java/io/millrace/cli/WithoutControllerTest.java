@@ -7,6 +7,8 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.records.RecordRateLimiter;
 import io.millrace.cli.records.RecordSender;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -16,9 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests commands against a broker that is up, in a cluster without a controller and without coordinators.
-@Timeout(60)
+@Timeout(100)
 class WithoutControllerTest {
 
     private FakeBrokerWithoutController node;
@@ -37,8 +40,17 @@ class WithoutControllerTest {
     void produceFailsAfterTheTimeoutWithoutAcknowledgement() {
         var run = CliRun.of("produce", "greetings", "hello", "--timeout", "500ms", "--bootstrap", node.address())
                 .exits(ExitCode.UNREACHABLE);
+        assertTrue(run.err().contains("within 0.5 s"), run.err());
+    }
+
+    /// Only the delivery has a short timeout: the steps before and after it must succeed on a busy machine, too.
+    @Test
+    void produceSaysWhyNothingWasAcknowledged(@TempDir Path dir) throws IOException {
+        var file = Files.writeString(dir.resolve("client"), "request.timeout.ms=500\ndelivery.timeout.ms=600\n");
+        var run = CliRun.at(node.address(), new byte[0], "produce", "greetings", "hello", "--command-config=" + file)
+                .exits(ExitCode.UNREACHABLE);
         assertTrue(run.err().contains("sent 0 records to greetings"), run.err());
-        assertTrue(run.err().contains("the cluster does not respond within 0.5 s"), run.err());
+        assertTrue(run.err().contains("the cluster does not respond within 15 s"), run.err());
         assertTrue(run.err().contains("millrace cluster quorum"), run.err());
     }
 

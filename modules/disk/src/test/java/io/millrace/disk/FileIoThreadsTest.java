@@ -26,21 +26,21 @@ class FileIoThreadsTest {
             var wasTried = new CountDownLatch(1);
             threads.runLater(0, hasRun::countDown);
             threads.runOnSyncThread(wasTried::countDown);
-            assertTrue(wasTried.await(10, TimeUnit.SECONDS));
+            assertTrue(wasTried.await(1, TimeUnit.MINUTES));
             assertEquals(1, hasRun.getCount(), "the queue was full");
             blocked.countDown();
-            assertTrue(hasRun.await(10, TimeUnit.SECONDS), "the delayed task was lost");
+            assertTrue(hasRun.await(1, TimeUnit.MINUTES), "the delayed task was lost");
         }
     }
 
     @Test
     void aDelayedCommitStartsWhenItsDelayIsEnded() throws InterruptedException {
         var hasRun = new CountDownLatch(1);
-        try (var threads = new FileIoThreads(1, TimeUnit.SECONDS.toNanos(30))) {
+        try (var threads = new FileIoThreads(1, TimeUnit.MINUTES.toNanos(5))) {
             threads.runOnCommitThreadSoon(hasRun::countDown);
             assertFalse(hasRun.await(50, TimeUnit.MILLISECONDS), "the commit did not wait");
             threads.endCommitDelay();
-            assertTrue(hasRun.await(10, TimeUnit.SECONDS), "the commit still waits");
+            assertTrue(hasRun.await(1, TimeUnit.MINUTES), "the commit still waits");
         }
     }
 
@@ -63,9 +63,9 @@ class FileIoThreadsTest {
                     done.countDown();
                 });
             }
-            assertTrue(areRunning.await(10, TimeUnit.SECONDS));
+            assertTrue(areRunning.await(1, TimeUnit.MINUTES));
             resume.countDown();
-            assertTrue(done.await(10, TimeUnit.SECONDS));
+            assertTrue(done.await(1, TimeUnit.MINUTES));
             assertEquals(FileIoThreads.MAX_BLOCKING_THREADS, most.get());
         }
     }

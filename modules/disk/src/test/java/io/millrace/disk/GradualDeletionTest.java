@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,14 +20,15 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("all local disks share the thread that deletes")
 class GradualDeletionTest {
 
     private static final long STEP = MIN_STEP_BYTES;
@@ -181,16 +181,6 @@ class GradualDeletionTest {
 
     /// The descriptors that this process has for files of the test.
     private List<File> heldFiles() {
-        var held = new ArrayList<File>();
-        for (var descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
-            try {
-                if (Files.readSymbolicLink(descriptor.toPath()).startsWith(dir.toRealPath())) held.add(descriptor);
-            } catch (NoSuchFileException _) {
-                // closed meanwhile, like that of the listing itself
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        return held;
+        return OpenDescriptors.below(dir);
     }
 }

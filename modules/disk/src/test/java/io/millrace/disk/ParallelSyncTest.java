@@ -2,7 +2,6 @@ package io.millrace.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -49,16 +48,8 @@ class ParallelSyncTest {
 
     @Test
     void descriptorsAreClosed() throws IOException {
-        var files = List.of(file("first"), file("second"), DEVICE);
-        int before = openFiles();
-        for (int i = 0; i < 100; i++) ParallelSync.sync(files);
-        assertTrue(openFiles() < before + 20, "open files: " + openFiles());
-    }
-
-    private static int openFiles() throws IOException {
-        try (var descriptors = Files.list(Path.of("/proc/self/fd"))) {
-            return (int) descriptors.count();
-        }
+        ParallelSync.sync(List.of(file("first"), file("second"), DEVICE, file("not accepted")));
+        assertEquals(List.of(), OpenDescriptors.below(dir));
     }
 
     /// A deleted file needs no sync, but any other failure must reach the caller.

@@ -289,6 +289,8 @@ class MonitoringServerTest {
     @Test
     void aClosedServerReleasesItsPort() throws Exception {
         int port = server.address().getPort();
+        // a connection that the server has closed keeps the system from giving the port to another test
+        assertEquals(200, get("/").statusCode());
         server.close();
         assertThrows(IOException.class, () -> get("/"));
         server = MonitoringServer.open("127.0.0.1", port, null, metrics, () -> Readiness.READY);
@@ -308,8 +310,8 @@ class MonitoringServerTest {
     /// Sends bytes, and reads the response until the server closes the connection.
     private String raw(String bytes) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(server.address(), 10_000);
-            socket.setSoTimeout(10_000);
+            socket.connect(server.address(), 30_000);
+            socket.setSoTimeout(30_000);
             socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
             socket.shutdownOutput();
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);

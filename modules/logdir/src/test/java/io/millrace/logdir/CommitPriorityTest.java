@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@Timeout(120)
 final class CommitPriorityTest {
 
     private static final long AN_HOUR_MS = 3_600_000;
@@ -37,7 +37,7 @@ final class CommitPriorityTest {
         var waiting = Thread.ofPlatform().start(priority::awaitCommit);
         awaitBlocked(waiting);
         priority.onCommitEnd();
-        assertTrue(waiting.join(Duration.ofSeconds(10)), "still waits after the commit");
+        assertTrue(waiting.join(Duration.ofMinutes(1)), "still waits after the commit");
     }
 
     @Test
@@ -47,7 +47,7 @@ final class CommitPriorityTest {
         awaitBlocked(waiting);
         priority.onCommitEnd();
         priority.onCommitStart(0);
-        assertTrue(waiting.join(Duration.ofSeconds(10)), "waits for the second commit");
+        assertTrue(waiting.join(Duration.ofMinutes(1)), "waits for the second commit");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.millrace.net.DialHandler.EndReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +20,15 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Outbound connections.
 class DialTest {
+
+    /// Holds a port without listening, so that no other test gets it.
+    @AutoClose
+    private final Socket portHolder = new Socket();
 
     @Test
     void framesAreSentInBothDirections() throws Exception {
@@ -236,10 +242,9 @@ class DialTest {
     }
 
     /// A loopback address without a listener.
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (var socket = new ServerSocket(0, 1, TestServer.ANY.getAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
+    private InetSocketAddress freeAddress() throws IOException {
+        portHolder.bind(TestServer.ANY);
+        return (InetSocketAddress) portHolder.getLocalSocketAddress();
     }
 
     /// A server that accepts a few connections and does not respond to further ones, like a host that is down.

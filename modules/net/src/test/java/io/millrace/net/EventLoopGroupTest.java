@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -107,23 +108,21 @@ class EventLoopGroupTest {
 
     @Test
     void timersRunOnTheLoopWhenDue() throws InterruptedException {
-        try (var loops = EventLoopGroup.start(1, TestClock.REAL, TestLimits.wide(), Metrics.NONE)) {
-            var loop = loops.get(0);
+        var clock = new TestClock();
+        try (var server = new TestServer(1, TestLimits.wide(), clock, (_, frame) -> TestServer.echo(frame))) {
+            var loop = server.loops.get(0);
             var order = new ConcurrentLinkedQueue<Integer>();
-            var done = new CountDownLatch(3);
-            long began = System.nanoTime();
             loop.execute(() -> {
-                for (int ms : new int[] {30, 10, 20}) {
-                    loop.schedule(ms * 1_000_000L, () -> {
-                        order.add(ms);
-                        done.countDown();
-                    });
-                }
+                for (int ms : new int[] {30, 10, 20}) loop.schedule(ms * 1_000_000L, () -> order.add(ms));
                 loop.schedule(15_000_000, () -> order.add(-1)).cancel();
             });
-            assertTrue(done.await(20, TimeUnit.SECONDS));
-            assertTrue(System.nanoTime() - began >= 30_000_000);
-            assertEquals(java.util.List.of(10, 20, 30), java.util.List.copyOf(order));
+            server.runIterations();
+            clock.advanceMs(29);
+            server.runIterations();
+            assertEquals(List.of(10, 20), List.copyOf(order));
+            clock.advanceMs(1);
+            TestServer.await("the last timer, without a wake-up", () -> order.contains(30));
+            assertEquals(List.of(10, 20, 30), List.copyOf(order));
         }
     }
 
@@ -162,7 +161,7 @@ class EventLoopGroupTest {
     @Test
     void closeUnderLoadReleasesEverything() throws Exception {
         for (int round = 0; round < 5; round++) {
-            var before = loopThreads();
+
             Queue<Runnable> late = new ConcurrentLinkedQueue<>();
             var frames = new AtomicInteger();
             var server = new TestServer(2, TestLimits.wide(), (connection, frame) -> {
@@ -183,6 +182,7 @@ class EventLoopGroupTest {
                 peer.out.write(new byte[i * 10_000]);
             }
             TestServer.await("all frames", () -> frames.get() == 20);
+            var threads = List.of(threadOf(server.loops.get(0)), threadOf(server.loops.get(1)));
             var loop = server.loops.get(1);
             var last = new AtomicInteger();
             loop.execute(() -> loop.execute(last::incrementAndGet));
@@ -194,9 +194,7 @@ class EventLoopGroupTest {
             assertEquals(0, server.open());
             for (var peer : peers) assertTrue(peer.isEnded());
             for (var peer : peers) peer.close();
-            var left = loopThreads();
-            left.removeAll(before); // those of earlier tests may end meanwhile
-            assertEquals(Set.of(), left);
+            for (var thread : threads) assertFalse(thread.isAlive(), thread::getName);
             assertThrows(RejectedExecutionException.class, () -> loop.execute(() -> {}));
             for (var work : late) assertThrows(RejectedExecutionException.class, work::run);
             assertEquals(0, server.requestMemory());
@@ -265,19 +263,24 @@ class EventLoopGroupTest {
     @Test
     void theMetricsTellWorkFromWaiting() throws Exception {
         var threads = ManagementFactory.getThreadMXBean();
-        try (var server = new TestServer(2, TestLimits.wide(), (_, frame) -> TestServer.echo(frame))) {
+        var clock = new TestClock();
+        try (var server = new TestServer(2, TestLimits.wide(), clock, (_, frame) -> TestServer.echo(frame))) {
             server.loops.get(0).execute(() -> {
                 long endNs = threads.getCurrentThreadCpuTime() + 20_000_000;
                 while (threads.getCurrentThreadCpuTime() < endNs) Thread.onSpinWait();
+                clock.advanceMs(30);
             });
+            server.runIterations();
+            assertEquals(30, longestMs(server, "", 0));
+            assertTrue(longestMs(server, "_cpu", 0) >= 20);
             server.loops.get(1).execute(() -> {
                 long endNs = System.nanoTime() + 100_000_000;
                 while (System.nanoTime() < endNs) LockSupport.parkNanos(endNs - System.nanoTime());
+                clock.advanceMs(100);
             });
             server.runIterations();
-            assertTrue(longestMs(server, "", 0) >= 20);
-            assertTrue(longestMs(server, "_cpu", 0) >= 20);
-            assertTrue(longestMs(server, "", 1) >= 100);
+
+            assertEquals(100, longestMs(server, "", 1));
             assertTrue(longestMs(server, "_cpu", 1) < 50);
         }
     }
@@ -287,12 +290,8 @@ class EventLoopGroupTest {
         return server.metrics.value(name, "loop", Integer.toString(loop));
     }
 
-    private static Set<String> loopThreads() {
-        var names = new HashSet<String>();
-        for (var thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith("millrace-loop-")) names.add(thread.getName() + thread.threadId());
-        }
-        return names;
+    private static Thread threadOf(Loop loop) {
+        return CompletableFuture.supplyAsync(Thread::currentThread, loop).join();
     }
 
     private static final class Silent implements FrameHandler {

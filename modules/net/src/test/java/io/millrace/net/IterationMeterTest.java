@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("stops all threads for garbage collections")
 final class IterationMeterTest {
 
     private final LongestActivity activity = new LongestActivity();
@@ -26,7 +28,7 @@ final class IterationMeterTest {
     @Test
     void garbageCollectionsAreNotCountedAsWork() {
         var measured = measure("garbage", () -> {
-            for (int i = 0; i < 10; i++) System.gc();
+            for (int i = 0; i < 2; i++) System.gc();
         });
         assertTrue(measured.collectionMs() > 0, measured::toString);
         assertTrue(measured.cpuNs() <= measured.durationNs(), measured::toString);

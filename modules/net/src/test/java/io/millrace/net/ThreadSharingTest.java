@@ -3,7 +3,6 @@ package io.millrace.net;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -26,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -133,16 +133,16 @@ class ThreadSharingTest {
         assertFalse(call(1, loop(1)::takesCompletions));
     }
 
+    /// If only the periodic checks of the host noticed the socket, this would hang for many minutes.
     @Test
+    @Timeout(60)
     void aBorrowedLoopServesItsSockets() throws IOException {
         share();
         try (var peer = connectToGuest()) {
-            assertTimeout(Duration.ofSeconds(10), () -> {
-                for (int i = 0; i < 50; i++) {
-                    peer.send(i);
-                    assertEquals(i, peer.receiveNumber());
-                }
-            });
+            for (int i = 0; i < 500; i++) {
+                peer.send(i);
+                assertEquals(i, peer.receiveNumber());
+            }
         }
         assertEquals(1, threads().size());
     }

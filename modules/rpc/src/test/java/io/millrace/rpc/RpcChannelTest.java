@@ -8,6 +8,9 @@ import io.millrace.model.Promise;
 import io.millrace.rpc.RpcResult.FailureKind;
 import io.millrace.rpc.RpcResult.Response;
 import io.millrace.rpc.TestNode.ManualClock;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,10 +134,10 @@ class RpcChannelTest {
 
     @Test
     void aClosedPortIsReportedAsConnectionRefused() throws Exception {
-        try (var one = new TestNode(1)) {
-            var gone = new TestNode(2);
-            var address = gone.address();
-            gone.stop();
+        try (var one = new TestNode(1);
+                var portHolder = new Socket()) {
+            portHolder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            var address = new HostPort("127.0.0.1", portHolder.getLocalPort());
             var channel = one.channelTo(address);
             var many = new ArrayList<CompletableFuture<RpcResult>>();
             for (int i = 0; i < 10; i++) many.add(TestNode.send(channel, "anybody?"));

@@ -5,6 +5,7 @@ import io.millrace.config.ObjectStoreUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Opens the object store that the settings name.
@@ -20,16 +21,20 @@ public final class ObjectStores {
     /// @param hasObjects whether the cluster is known to have objects there; any thread may ask. If so, an empty
     ///                   folder is taken for a mount point
     public static ObjectStore open(ObjectStoreUrl url, ConfigValues settings, BooleanSupplier hasObjects) {
-        return open(url, settings, hasObjects, STALL_LIMIT);
+        return open(url, settings, hasObjects, STALL_LIMIT, System::nanoTime);
     }
 
     static ObjectStore open(
-            ObjectStoreUrl url, ConfigValues settings, BooleanSupplier hasObjects, Duration stallLimit) {
+            ObjectStoreUrl url,
+            ConfigValues settings,
+            BooleanSupplier hasObjects,
+            Duration stallLimit,
+            LongSupplier clockNs) {
         Supplier<StoreResult<BlockingStore>> store = switch (url) {
             case ObjectStoreUrl.Folder(var path) ->
                 () -> StoreResult.of(new FolderStore(Path.of(path).normalize(), hasObjects));
             case ObjectStoreUrl.Bucket bucket -> () -> SdkLoader.openStore(bucket, settings);
         };
-        return new ThreadedStore(store, url.toString(), stallLimit);
+        return new ThreadedStore(store, url.toString(), stallLimit, clockNs);
     }
 }

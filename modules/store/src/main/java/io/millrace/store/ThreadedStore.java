@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class ThreadedStore implements ObjectStore {
     private final Supplier<StoreResult<BlockingStore>> opener;
     private final String location;
     private final Duration stallLimit;
+    private final LongSupplier clockNs;
     private final ThreadPoolExecutor reads = threads("store-read-", READ_THREADS);
     private final ThreadPoolExecutor uploads = threads("store-upload-", UPLOAD_THREADS);
     private final ThreadPoolExecutor others = threads("store-request-", OTHER_THREADS);
@@ -62,10 +64,13 @@ final class ThreadedStore implements ObjectStore {
 
     /// @param opener     runs on the thread of a request, until it has succeeded
     /// @param stallLimit a request fails if it transfers nothing for this long, also while it waits for a thread
-    ThreadedStore(Supplier<StoreResult<BlockingStore>> opener, String location, Duration stallLimit) {
+    /// @param clockNs    a monotonic clock
+    ThreadedStore(
+            Supplier<StoreResult<BlockingStore>> opener, String location, Duration stallLimit, LongSupplier clockNs) {
         this.opener = opener;
         this.location = location;
         this.stallLimit = stallLimit;
+        this.clockNs = clockNs;
         timer.setRemoveOnCancelPolicy(true);
     }
 
@@ -149,8 +154,8 @@ final class ThreadedStore implements ObjectStore {
         private final Runnable release;
         private final Executor loop;
         private final Promise<StoreResult<T>> promise = new Promise<>();
-        private final RequestProgress progress = new RequestProgress();
-        private final long startedNs = System.nanoTime();
+        private final RequestProgress progress = new RequestProgress(clockNs);
+        private final long startedNs = clockNs.getAsLong();
 
         /// Whoever sets it runs `release`.
         private final AtomicBoolean isTaken = new AtomicBoolean();
@@ -203,7 +208,7 @@ final class ThreadedStore implements ObjectStore {
 
         private void check() {
             if (!unfinished.contains(this)) return;
-            long nowNs = System.nanoTime();
+            long nowNs = clockNs.getAsLong();
             long leftNs = stallLimit.toNanos() - stalledNs(nowNs);
             if (leftNs <= 0) abandon("it has not responded for " + stallLimit.toSeconds() + " s");
             else if (nowNs - startedNs > MAX_STALL_LIMITS * stallLimit.toNanos()) abandon("it is too slow");

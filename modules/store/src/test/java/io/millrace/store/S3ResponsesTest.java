@@ -17,12 +17,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,11 @@ class S3ResponsesTest {
     private static final ObjectBody LARGE = ObjectBody.of(new byte[2 << 20]);
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final AtomicLong nowNs = new AtomicLong();
+
+    /// By how much each reading advances the clock of the store.
+    private volatile long tickNs;
+
     private HttpServer server;
     private StoreCalls store;
     private volatile HttpHandler handler = exchange -> respondError(exchange, 500, "InternalError");
@@ -56,8 +63,12 @@ class S3ResponsesTest {
         store = open(server.getAddress().getPort(), ObjectStoreContract.STALL_LIMIT);
     }
 
-    private static StoreCalls open(int port, Duration stallLimit) {
-        return StoreCalls.open(S3Server.url("p"), S3Server.settingsFor("http://127.0.0.1:" + port), stallLimit);
+    private StoreCalls open(int port, Duration stallLimit) {
+        return StoreCalls.open(
+                S3Server.url("p"),
+                S3Server.settingsFor("http://127.0.0.1:" + port),
+                stallLimit,
+                () -> nowNs.addAndGet(tickNs));
     }
 
     @AfterEach
@@ -91,10 +102,14 @@ class S3ResponsesTest {
     }
 
     @Test
-    void anEndpointThatIsDownIsNamed() {
-        int port = server.getAddress().getPort();
-        server.stop(0);
-        assertFails(UNAVAILABLE, "http://127.0.0.1:" + port + " cannot be reached", store.text("key", 10));
+    void anEndpointThatIsDownIsNamed() throws IOException {
+        try (var portHolder = new Socket()) {
+            portHolder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            int port = portHolder.getLocalPort();
+            try (var down = open(port, ObjectStoreContract.STALL_LIMIT)) {
+                assertFails(UNAVAILABLE, "http://127.0.0.1:" + port + " cannot be reached", down.text("key", 10));
+            }
+        }
     }
 
     @Test
@@ -164,14 +179,16 @@ class S3ResponsesTest {
 
     @Test
     void theConnectionOfAStalledRequestIsClosed() throws IOException {
-        handler = exchange -> respond(exchange, 200, "text");
-        value(store.text("key", 4)); // loads the SDK, which may take longer than the limit below
+
         try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var stalled = open(silent.getLocalPort(), Duration.ofSeconds(1))) {
-            assertFails(UNAVAILABLE, "not responded for 1 s", stalled.put("key", "text"));
-            silent.setSoTimeout(30_000);
+            var result = stalled.startPut("key", ObjectBody.of(new byte[4]));
+            silent.setSoTimeout(120_000);
             try (var connection = silent.accept()) {
                 connection.setSoTimeout(30_000);
+                assertEquals('P', connection.getInputStream().read());
+                tickNs = Duration.ofSeconds(1).toNanos();
+                assertFails(UNAVAILABLE, "not responded for 1 s", stalled.await(result));
                 assertThrowsExactly(SocketException.class, () -> {
                     connection.getInputStream().readAllBytes();
                     throw new SocketException("closed in order, not reset");

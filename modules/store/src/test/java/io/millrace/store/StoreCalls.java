@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Makes the requests of a store, and waits for their results. The test's thread is the event loop.
 public final class StoreCalls implements AutoCloseable {
@@ -27,8 +28,12 @@ public final class StoreCalls implements AutoCloseable {
     }
 
     static StoreCalls open(String url, Map<String, String> settings, Duration stallLimit) {
+        return open(url, settings, stallLimit, System::nanoTime);
+    }
+
+    static StoreCalls open(String url, Map<String, String> settings, Duration stallLimit, LongSupplier clockNs) {
         return new StoreCalls(ObjectStores.open(
-                ObjectStoreUrl.parse(url).orElseThrow(), ConfigValues.of(settings), () -> false, stallLimit));
+                ObjectStoreUrl.parse(url).orElseThrow(), ConfigValues.of(settings), () -> false, stallLimit, clockNs));
     }
 
     Promise<StoreResult<Boolean>> startPut(String key, ObjectBody body) {

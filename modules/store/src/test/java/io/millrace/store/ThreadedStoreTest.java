@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +29,9 @@ class ThreadedStoreTest {
 
     private final CountDownLatch mayRead = new CountDownLatch(1);
     private final Semaphore released = new Semaphore(0);
+    private final Semaphore reads = new Semaphore(0);
+    private final Semaphore clockReadings = new Semaphore(0);
+    private final AtomicLong nowNs = new AtomicLong();
 
     /// A large body on a disk that does not respond until `mayRead`.
     private class StalledBody implements ObjectBody {
@@ -44,6 +49,7 @@ class ThreadedStoreTest {
 
         @Override
         public void read(ByteBuffer target, long positionBytes) throws IOException {
+            reads.release();
             try {
                 mayRead.await();
             } catch (InterruptedException e) {
@@ -58,9 +64,20 @@ class ThreadedStoreTest {
         }
     }
 
+    private StoreCalls open(Duration stallLimit) {
+        return StoreCalls.open("file://" + directory, Map.of(), stallLimit, () -> {
+            clockReadings.release();
+            return nowNs.get();
+        });
+    }
+
+    private static void await(Semaphore events, int count) throws InterruptedException {
+        assertTrue(events.tryAcquire(count, 1, TimeUnit.MINUTES));
+    }
+
     @Test
     void stalledUploadsDelayNeitherReadsNorSmallWrites() {
-        try (var store = StoreCalls.open("file://" + directory, Map.of(), Duration.ofMinutes(5))) {
+        try (var store = open(Duration.ofMinutes(5))) {
             var uploads = IntStream.rangeClosed(0, ThreadedStore.READ_THREADS)
                     .mapToObj(i -> store.startPut("large", new StalledBody()))
                     .toList();
@@ -74,40 +91,62 @@ class ThreadedStoreTest {
 
     @Test
     void aStalledRequestFailsAndKeepsItsBodyWhileItReads() throws InterruptedException {
-        try (var store = StoreCalls.open("file://" + directory, Map.of(), Duration.ofSeconds(1))) {
+        try (var store = open(Duration.ofSeconds(1))) {
             var uploads = IntStream.rangeClosed(0, ThreadedStore.UPLOAD_THREADS)
                     .mapToObj(i -> store.startPut("large", new StalledBody()))
                     .toList();
+            await(reads, ThreadedStore.UPLOAD_THREADS);
+            nowNs.set(TimeUnit.SECONDS.toNanos(1));
             for (var result : store.await(Promise.allOf(uploads)))
                 assertFails(UNAVAILABLE, "not responded for 1 s", result);
             assertEquals(1, released.drainPermits(), "only the request that had no thread");
             mayRead.countDown();
-            assertTrue(released.tryAcquire(ThreadedStore.UPLOAD_THREADS, 1, TimeUnit.MINUTES));
+            await(released, ThreadedStore.UPLOAD_THREADS);
             assertEquals(List.of(), store.listAll(""));
         }
     }
 
     @Test
-    void anUploadWaitsBehindSlowUploadsThatAdvance() {
+    void anUploadWaitsBehindSlowUploadsThatAdvance() throws InterruptedException {
         mayRead.countDown();
-        var slow = new StalledBody() {
-            @Override
-            public long delayNs(int bytes) {
-                return TimeUnit.MILLISECONDS.toNanos(800);
-            }
-        };
-        try (var store = StoreCalls.open("file://" + directory, Map.of(), Duration.ofSeconds(3))) {
-            var uploads = IntStream.rangeClosed(0, ThreadedStore.UPLOAD_THREADS)
-                    .mapToObj(i ->
-                            store.startPut("large" + i, i < ThreadedStore.UPLOAD_THREADS ? slow : new StalledBody()))
+        var waits = new Semaphore(0);
+        var gates = Stream.generate(() -> new Semaphore(0))
+                .limit(ThreadedStore.UPLOAD_THREADS)
+                .toList();
+        try (var store = open(Duration.ofMillis(10))) {
+            var uploads = gates.stream()
+                    .map(gate -> store.startPut("slow" + gates.indexOf(gate), slowBody(gate, waits)))
                     .toList();
+            var last = store.startPut("last", new StalledBody());
+            await(waits, gates.size());
+            nowNs.set(TimeUnit.MILLISECONDS.toNanos(6));
+            gates.forEach(Semaphore::release);
+            await(waits, gates.size());
+            nowNs.set(TimeUnit.MILLISECONDS.toNanos(12));
+            clockReadings.drainPermits();
+            await(clockReadings, 10 * gates.size()); // the timer has checked each request
+            gates.getFirst().release(Integer.MAX_VALUE);
+            value(store.await(last));
+            gates.stream().skip(1).forEach(gate -> gate.release(Integer.MAX_VALUE));
             store.await(Promise.allOf(uploads)).forEach(StoreCalls::value);
         }
     }
 
+    /// Before each of its parts, it signals `waits` and needs a permit of `gate`.
+    private ObjectBody slowBody(Semaphore gate, Semaphore waits) {
+        return new StalledBody() {
+            @Override
+            public long delayNs(int bytes) {
+                waits.release();
+                gate.acquireUninterruptibly();
+                return 0;
+            }
+        };
+    }
+
     @Test
     void aClosedStoreFailsRequestsAndReleasesTheirBodies() {
-        var store = StoreCalls.open("file://" + directory, Map.of(), Duration.ofMinutes(5));
+        var store = open(Duration.ofMinutes(5));
         store.close();
         assertFails(UNAVAILABLE, "closed", store.put("large", new StalledBody()));
         assertEquals(1, released.availablePermits());

@@ -24,6 +24,7 @@ public final class ConnectionOptions {
     private static final int DEFAULT_PORT = 9092;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    private static final int LISTENER_CHECK_TIMEOUT_MS = 1_000;
     private static final Pattern USER_IN_LOGIN = Pattern.compile("\\busername=\"([^\"]+)\"");
 
     @Option(
@@ -146,7 +147,7 @@ public final class ConnectionOptions {
 
         var addresses = parseAddresses(bootstrapAddresses(context));
         properties.put("bootstrap.servers", String.join(",", addresses));
-        new ListenerCheck(reachable(addresses), commandConfig).requireAccess(properties);
+        new ListenerCheck(reachable(addresses), commandConfig, LISTENER_CHECK_TIMEOUT_MS).requireAccess(properties);
         return properties;
     }
 

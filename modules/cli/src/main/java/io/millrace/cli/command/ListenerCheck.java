@@ -28,10 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param address       a listener that accepts connections
 /// @param commandConfig the file with the client's settings; null if there is none
-record ListenerCheck(InetSocketAddress address, @Nullable Path commandConfig) {
-
-    /// A listener that does not respond in this time is left to the Kafka client, which waits longer.
-    private static final int TIMEOUT_MS = 1_000;
+/// @param timeoutMs     a listener that does not respond in this time is left to the Kafka client
+record ListenerCheck(InetSocketAddress address, @Nullable Path commandConfig, int timeoutMs) {
 
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
@@ -70,7 +68,7 @@ record ListenerCheck(InetSocketAddress address, @Nullable Path commandConfig) {
         var withProtocol = new HashMap<>(properties);
         withProtocol.put(AdminClientConfig.SECURITY_PROTOCOL_CONFIG, protocol);
         try (var connection = new NodeConnection(new AdminClientConfig(withProtocol), address, MAX_RESPONSE_BYTES)) {
-            connection.send(request.apiKey(), request.version(), request.data(), TIMEOUT_MS);
+            connection.send(request.apiKey(), request.version(), request.data(), timeoutMs);
             return false;
         } catch (SocketTimeoutException _) {
             return false;
@@ -81,8 +79,8 @@ record ListenerCheck(InetSocketAddress address, @Nullable Path commandConfig) {
 
     private boolean speaksTls() {
         try (var plain = new Socket()) {
-            plain.connect(address, TIMEOUT_MS);
-            plain.setSoTimeout(TIMEOUT_MS);
+            plain.connect(address, timeoutMs);
+            plain.setSoTimeout(timeoutMs);
             var factory = (SSLSocketFactory) SSLSocketFactory.getDefault();
             try (var socket =
                     (SSLSocket) factory.createSocket(plain, address.getHostString(), address.getPort(), true)) {

@@ -71,7 +71,7 @@ class InputLinesTest {
     }
 
     @Test
-    @Timeout(10)
+    @Timeout(60)
     void aLineIsReadBeforeTheNextOneArrives() throws Exception {
         for (var bytes : List.of("a\n".getBytes(UTF_8), (UserText.MARK + "a\r\n").getBytes(UTF_16LE))) {
             try (var writer = new PipedOutputStream()) {

@@ -30,6 +30,9 @@ public final class ShareClient implements AutoCloseable {
     /// A member leaves its group when its workers have not asked for so long.
     private static final Duration MAX_IDLE = Duration.ofSeconds(15);
 
+    /// If a waiting request that was called has not fetched after this time, the next request is called.
+    private static final Duration FETCH_TIMEOUT = Duration.ofMillis(100);
+
     private final ShareMembers members;
     private final ReceiveMemory memory;
     private final Semaphore waitPermits;
@@ -38,11 +41,11 @@ public final class ShareClient implements AutoCloseable {
     ///
     /// @param waitPermits one for each request that may wait; further requests are refused
     public ShareClient(Semaphore waitPermits) {
-        this(waitPermits, MAX_IDLE, Runtime.getRuntime().maxMemory() / 8);
+        this(waitPermits, MAX_IDLE, FETCH_TIMEOUT, Runtime.getRuntime().maxMemory() / 8);
     }
 
-    ShareClient(Semaphore waitPermits, Duration maxIdle, long maxMemoryBytes) {
-        this.members = new ShareMembers(maxIdle);
+    ShareClient(Semaphore waitPermits, Duration maxIdle, Duration fetchTimeout, long maxMemoryBytes) {
+        this.members = new ShareMembers(maxIdle, fetchTimeout);
         this.memory = new ReceiveMemory(maxMemoryBytes);
         this.waitPermits = waitPermits;
     }

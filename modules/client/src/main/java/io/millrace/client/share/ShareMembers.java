@@ -38,7 +38,7 @@ final class ShareMembers {
 
         private Entry(ShareMember member) {
             this.member = member;
-            this.waiting = new WaitingReceives(member);
+            this.waiting = new WaitingReceives(member, fetchTimeout);
             this.heartbeats =
                     Thread.ofVirtual().name("member of " + member.key().group()).unstarted(() -> live(this));
         }
@@ -61,14 +61,17 @@ final class ShareMembers {
     }
 
     private final Duration maxIdle;
+    private final Duration fetchTimeout;
     private final Map<ShareMember.Key, Entry> entries = new HashMap<>();
 
     /// Guarded by `entries`.
     private boolean isClosed;
 
     /// @param maxIdle a member leaves at its next heartbeat after this time without a request
-    ShareMembers(Duration maxIdle) {
+    /// @param fetchTimeout see [WaitingReceives#WaitingReceives]
+    ShareMembers(Duration maxIdle, Duration fetchTimeout) {
         this.maxIdle = maxIdle;
+        this.fetchTimeout = fetchTimeout;
     }
 
     /// The member for a request.

@@ -30,9 +30,6 @@ final class WaitingReceives {
     /// A probe ends after this time, to follow new leaders and partitions.
     private static final Duration PROBE_TIME = Duration.ofMillis(500);
 
-    /// For how long the next probe waits for the fetches of the requests that were called.
-    private static final long FETCH_TIMEOUT_MS = 100;
-
     /// A probe may report what no fetch gets, such as an error. Then the pause before the next probe doubles.
     private static final RetryDelay PAUSE = new RetryDelay(1, 100);
 
@@ -65,6 +62,7 @@ final class WaitingReceives {
     }
 
     private final ShareMember member;
+    private final Duration fetchTimeout;
 
     /// In the order of their arrival. This and the following are guarded by `this`.
     private final SequencedSet<Waiter> waiters = new LinkedHashSet<>();
@@ -72,8 +70,10 @@ final class WaitingReceives {
     /// The leaders that have a thread.
     private final Set<Integer> probed = new HashSet<>();
 
-    WaitingReceives(ShareMember member) {
+    /// @param fetchTimeout for how long the next probe waits for the fetches of the requests that were called
+    WaitingReceives(ShareMember member, Duration fetchTimeout) {
         this.member = member;
+        this.fetchTimeout = fetchTimeout;
     }
 
     /// Adds a request, until it is called or removed.
@@ -162,7 +162,7 @@ final class WaitingReceives {
             for (var waiter : called) waiter.isCalled = true;
         }
         for (var waiter : called) waiter.wakeup.wake();
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FETCH_TIMEOUT_MS);
+        long deadlineNs = System.nanoTime() + fetchTimeout.toNanos();
         int missed = 0;
         for (var waiter : called)
             if (Boolean.FALSE.equals(waiter.outcome.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)))

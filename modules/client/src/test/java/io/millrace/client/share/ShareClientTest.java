@@ -1,6 +1,7 @@
 package io.millrace.client.share;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,7 +40,7 @@ class ShareClientTest {
 
     private final LeadersInMemory leaders = new LeadersInMemory();
     private final Semaphore waitPermits = new Semaphore(10);
-    private final ShareClient client = new ShareClient(waitPermits, Duration.ofMillis(100), 64 << 20);
+    private final ShareClient client = new ShareClient(waitPermits, Duration.ofMillis(100), LONG, 64 << 20);
     private final CompletableFuture<Void> departure = new CompletableFuture<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -202,14 +203,19 @@ class ShareClientTest {
     @Test
     void aWorkerAboveItsQuotaPauses() throws Exception {
         leaders.append(2, 2);
-        leaders.throttleMs = 300;
-        var waiting = new ShareClient(waitPermits);
-        try (waiting) {
+        try (var patient = new ShareClient(waitPermits, LONG, LONG, 64 << 20)) {
             var options = new ReceiveOptions("workers", Set.of("jobs"), 1, LONG, LeaseField.OF_GROUP);
-            long startNs = System.nanoTime();
-            for (int i = 0; i < 2; i++)
-                waiting.receive(leaders, options, () -> departure).close();
-            assertTrue(System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(leaders.throttleMs));
+            for (int throttleMs : new int[] {50, 3_600_000}) {
+                leaders.throttleMs = throttleMs;
+                try (var messages = patient.receive(leaders, options, () -> departure)) {
+                    assertTrue(messages.hasNext());
+                }
+            }
+            departure.complete(null);
+            try (var messages = patient.receive(leaders, options, () -> departure)) {
+                assertFalse(messages.hasNext());
+            }
+            assertEquals(2, leaders.available(2));
         }
     }
 

@@ -16,13 +16,14 @@ import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.model.CpuTime;
 import io.millrace.model.OffsetRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Member `a` has the records 0 to 9 until time 30,000, unless a test says otherwise.
 class InFlightRecordsTest {
@@ -74,20 +75,21 @@ class InFlightRecordsTest {
 
     /// Workers that choose random delays leave a run for each record. Searching all runs for each retry takes minutes.
     @Test
-    @Timeout(10)
-    void aRetryIsFoundWithoutSearchingAllPausedRecords() {
+    void aRetryIsFoundWithoutSearchingAllPausedRecords() throws Exception {
         int count = 2 * InFlightRecords.MAX_RUNS;
         var batches = new ArrayList<StateBatch>();
         for (int offset = 0; offset < count; offset++) {
             var pause = new Pause(NOW.wallMs() + count - offset, count);
             batches.add(new StateBatch(range(offset, offset + 1), DeliveryState.AVAILABLE, 1, pause));
         }
-        var paused = restored(0, batches, NOW);
+        CpuTime.assertAtMost(Duration.ofSeconds(10), () -> {
+            var paused = restored(0, batches, NOW);
 
-        for (int nowMs = 1; nowMs <= count; nowMs++) {
-            assertEquals(nowMs, paused.nextTimeMs());
-            assertEquals(count - nowMs, paused.nextOffset(LIMITS, nowMs));
-        }
+            for (int nowMs = 1; nowMs <= count; nowMs++) {
+                assertEquals(nowMs, paused.nextTimeMs());
+                assertEquals(count - nowMs, paused.nextOffset(LIMITS, nowMs));
+            }
+        });
     }
 
     @Test

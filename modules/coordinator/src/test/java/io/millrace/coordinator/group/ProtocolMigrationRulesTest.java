@@ -15,7 +15,8 @@ import io.millrace.coordinator.group.state.GroupResponse.ConsumersDescribed;
 import io.millrace.coordinator.group.state.GroupResponse.JoinRefused;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.OpaqueBytes;
-import java.lang.management.ManagementFactory;
+import io.millrace.model.CpuTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -161,17 +162,13 @@ class ProtocolMigrationRulesTest {
                 stored);
     }
 
-    /// The event loop also serves other groups. This measures CPU time, which does not depend on the load of the
-    /// machine.
+    /// The event loop also serves other groups.
     @Test
-    void upgradingALargeGroupTakesNoQuadraticTime() {
+    void upgradingALargeGroupTakesNoQuadraticTime() throws Exception {
         shard.stateMachine.apply(stored(4_999));
         shard.submit(new GroupCommand.Loaded(cluster.with("orders", 9_998)));
-        var threads = ManagementFactory.getThreadMXBean();
-        long beginNs = threads.getCurrentThreadCpuTime();
-        assertEquals(Errors.NONE, new TestGroupConsumer("anna", "orders").heartbeat(shard));
-        long tookMs = (threads.getCurrentThreadCpuTime() - beginNs) / 1_000_000;
-        assertTrue(tookMs < 3_000, tookMs + " ms");
+        var anna = new TestGroupConsumer("anna", "orders");
+        CpuTime.assertAtMost(Duration.ofSeconds(3), () -> assertEquals(Errors.NONE, anna.heartbeat(shard)));
     }
 
     @Test

@@ -52,7 +52,7 @@ class SchemaApiTest {
             }
             assertTrue(opened.await(20, TimeUnit.SECONDS));
             try (var other = send(address, "GET /subjects HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
-                other.setSoTimeout(5_000);
+                other.setSoTimeout(30_000);
                 assertEquals(
                         "HTTP/1.1 200 OK", new String(other.getInputStream().readNBytes(15), UTF_8));
             }

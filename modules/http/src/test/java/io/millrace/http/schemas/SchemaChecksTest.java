@@ -2,7 +2,6 @@ package io.millrace.http.schemas;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.record.LogRecord;
@@ -92,7 +91,7 @@ class SchemaChecksTest {
 
     @Test
     void theTopicIsAskedOnceForManyRecordsWhenItCannotBeRead() {
-        var forgetful = new SchemaChecks(store, 0, Duration.ofSeconds(1).toNanos());
+        var forgetful = new SchemaChecks(store, 0, Duration.ofHours(1).toNanos());
         var right = LogRecord.of(0, null, withId(1, 1));
         assertEquals(MATCHING, forgetful.check("orders", right, true));
         topic.canBeRead = false;
@@ -110,8 +109,9 @@ class SchemaChecksTest {
         var record = LogRecord.of(0, ByteBuffer.allocate(1), withId(3, 1));
         assertEquals(MATCHING, forgetful.check("without-subject", record, true));
         topic.loseLeader();
-        var limit = Duration.ofSeconds(5); // less than looking for a leader takes
-        assertTimeout(limit, () -> assertEquals(MATCHING, forgetful.check("without-subject", record, true)));
+        int searches = topic.leaderSearches.get();
+        assertEquals(MATCHING, forgetful.check("without-subject", record, true));
+        assertEquals(searches, topic.leaderSearches.get(), "it has waited for a leader");
     }
 
     @Test

@@ -191,8 +191,9 @@ class SchemaStoreTest {
 
     @Test
     void withoutTheTopicOnlyWhatIsKnownIsAnswered() throws InterruptedException {
-        var first = new SchemaStore(topic, topic, "1.0", () -> true, Duration.ofMillis(500), 1 << 20);
-        register(first, "a", "A");
+        register(second, "a", "A");
+        var first = new SchemaStore(topic, topic, "1.0", () -> true, Duration.ofMillis(100), 1 << 20);
+        assertEquals(200, send(first, "GET", "/subjects", "").status());
         topic.canBeRead = false;
         assertEquals("1", idIn(send(first, "GET", "/subjects/a/versions/1", "")));
         assertEquals("1", idIn(register(first, "a", "A")));
@@ -205,7 +206,7 @@ class SchemaStoreTest {
 
     @Test
     void settingsCountAsMuchAsSchemas() throws InterruptedException {
-        var first = new SchemaStore(topic, topic, "1.0", () -> true, Duration.ofSeconds(5), 10_000);
+        var first = new SchemaStore(topic, topic, "1.0", () -> true, Duration.ofMinutes(1), 10_000);
         String large = "{\"defaultMetadata\":{\"properties\":{\"a\":\"" + "b".repeat(10_000) + "\"}}}";
         assertEquals(200, send(first, "PUT", "/config/a", large).status());
         assertEquals(500, send(first, "PUT", "/config/b", large).status());

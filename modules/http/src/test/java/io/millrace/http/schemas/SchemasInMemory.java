@@ -74,8 +74,17 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
 
     final AtomicInteger refusedReads = new AtomicInteger();
 
+    /// How often a request has prepared to wait for a leader.
+    final AtomicInteger leaderSearches = new AtomicInteger();
+
     SchemasInMemory() {
         super(1, "Node:1", new ClusterCreated("cluster"));
+    }
+
+    @Override
+    public Duration failoverTimeout() {
+        leaderSearches.incrementAndGet();
+        return Duration.ZERO;
     }
 
     /// Another topic with the same name takes its place.

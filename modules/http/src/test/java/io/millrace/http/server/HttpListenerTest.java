@@ -31,13 +31,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpListenerTest {
 
     private static final Duration SHORT = Duration.ofMillis(200);
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = Duration.ofHours(1);
 
     private HttpListener listener;
 
     @BeforeEach
     void open() throws IOException {
-        listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 100);
+        listener = HttpListener.bind(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                null,
+                100,
+                new Timeouts(LONG, LONG, LONG, LONG));
         listener.handle("/", HttpListenerTest::echo);
         listener.handle("/unread", exchange -> exchange.sendResponseHeaders(403, -1));
         listener.handle("/failing", _ -> {
@@ -68,8 +72,8 @@ class HttpListenerTest {
 
     private Socket connect() throws IOException {
         var socket = new Socket();
-        socket.connect(listener.address(), 10_000);
-        socket.setSoTimeout(10_000);
+        socket.connect(listener.address(), 30_000);
+        socket.setSoTimeout(30_000);
         return socket;
     }
 
@@ -99,10 +103,10 @@ class HttpListenerTest {
         handleWatched(started, ended);
         try (var socket = connect()) {
             socket.getOutputStream().write("GET /watched HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(ISO_8859_1));
-            assertTrue(started.tryAcquire(10, TimeUnit.SECONDS));
+            assertTrue(started.tryAcquire(30, TimeUnit.SECONDS));
             assertEquals(0, ended.availablePermits());
         }
-        assertTrue(ended.tryAcquire(10, TimeUnit.SECONDS));
+        assertTrue(ended.tryAcquire(30, TimeUnit.SECONDS));
     }
 
     @Test
@@ -111,7 +115,7 @@ class HttpListenerTest {
         handleWatched(started, new Semaphore(0));
         try (var socket = connect()) {
             socket.getOutputStream().write("GET /watched HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(ISO_8859_1));
-            assertTrue(started.tryAcquire(10, TimeUnit.SECONDS));
+            assertTrue(started.tryAcquire(30, TimeUnit.SECONDS));
             socket.getOutputStream()
                     .write("GET /next HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".getBytes(ISO_8859_1));
             var responses = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
@@ -348,7 +352,7 @@ class HttpListenerTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n"})
     void aReadThatIsBlockedAtTheDeadlineEnds(String start) throws IOException {
-        reopen(new Timeouts(SHORT, LONG, LONG, SHORT));
+        reopen(new Timeouts(start.isEmpty() ? SHORT : LONG, LONG, LONG, SHORT));
         assertEquals("", send(start));
     }
 

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -130,8 +133,11 @@ class DialedConnectionTest {
 
     @Test
     void aPortWithoutAListenerIsReported() throws Exception {
-        source.open().close();
-        assertFails(source.ask(), "refused the connection");
+        try (var portHolder = new Socket()) {
+            portHolder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            source.connectTo(portHolder.getLocalPort());
+            assertFails(source.ask(), "refused the connection");
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -28,11 +29,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logins with IAM, at a mock of MSK that verifies their signatures. The SDK knows only a mock of STS.
+@Isolated("sets system properties")
 class IamLoginTest {
 
     private static final String PAYLOAD = "AWS_MSK_IAM";
@@ -46,12 +49,13 @@ class IamLoginTest {
 
     private final List<String> stsRequests = new CopyOnWriteArrayList<>();
     private final HttpServer sts;
-    private final Map<String, String> properties;
+    private final Properties originalProperties =
+            (Properties) System.getProperties().clone();
 
     IamLoginTest() throws IOException {
         sts = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", this::assumeRole);
         sts.start();
-        properties = Map.of(
+        var properties = Map.of(
                 "aws.endpointUrlSts",
                 "http://127.0.0.1:" + sts.getAddress().getPort(),
                 "aws.disableEc2Metadata",
@@ -69,7 +73,7 @@ class IamLoginTest {
 
     @AfterEach
     void stop() {
-        properties.keySet().forEach(System::clearProperty);
+        System.setProperties(originalProperties);
         sts.stop(0);
     }
 

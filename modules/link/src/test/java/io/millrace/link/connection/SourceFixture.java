@@ -78,8 +78,12 @@ final class SourceFixture implements AfterEachCallback {
         opened.setSoTimeout(TIMEOUT_MS);
         sockets.add(opened);
         server = opened;
-        connection = factory(settings).open(new HostPort("127.0.0.1", opened.getLocalPort()), loops.get(0));
+        connectTo(opened.getLocalPort(), settings);
         return opened;
+    }
+
+    void connectTo(int port, String... settings) {
+        connection = factory(settings).open(new HostPort("127.0.0.1", port), loops.get(0));
     }
 
     MockBroker accept() throws IOException {

@@ -3,9 +3,10 @@ package io.millrace.model.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.millrace.model.CpuTime;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,8 +30,8 @@ class NamePatternsTest {
     }
 
     @Test
-    @Timeout(5)
-    void manyStarsTakeNoExponentialTime() {
-        assertFalse(NamePatterns.of("*a".repeat(100) + "b").matches("a".repeat(249)));
+    void manyStarsTakeNoExponentialTime() throws Exception {
+        var patterns = NamePatterns.of("*a".repeat(100) + "b");
+        CpuTime.assertAtMost(Duration.ofSeconds(5), () -> assertFalse(patterns.matches("a".repeat(249))));
     }
 }

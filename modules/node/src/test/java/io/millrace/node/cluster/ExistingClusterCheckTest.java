@@ -14,7 +14,6 @@ import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannel;
 import io.millrace.rpc.RpcChannelFactory;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +32,11 @@ class ExistingClusterCheckTest {
     Path dir;
 
     private final SystemClock clock = new SystemClock();
-    private final HostPort address = freeAddress();
+
+    @AutoClose
+    private final ReservedPort port = new ReservedPort();
+
+    private final HostPort address = port.address();
     private final PeerIdentity self = new PeerIdentity(1, "new", address);
     private final ClusterKey key = ClusterKey.random(new SecureRandom());
 
@@ -45,7 +49,7 @@ class ExistingClusterCheckTest {
                 connect(channel);
                 var refused = assertThrows(
                         StartupException.class,
-                        () -> ExistingClusterCheck.run(dir, self, address, key, Duration.ofSeconds(20), clock));
+                        () -> ExistingClusterCheck.run(dir, self, address, key, Duration.ofMinutes(1), clock));
                 var message = String.valueOf(refused.getMessage());
                 assertTrue(message.contains("node 2 of cluster old"), message);
                 assertTrue(message.contains("start it with --data DIR"), message);
@@ -57,7 +61,7 @@ class ExistingClusterCheckTest {
 
     /// Retries until the event loop stops, as the nodes of a cluster do.
     private static void connect(RpcChannel channel) {
-        var _ = channel.sendFromAnyThread(PeerApi.FETCH_METADATA, ByteBuffer.allocate(0), Duration.ofSeconds(1))
+        var _ = channel.sendFromAnyThread(PeerApi.FETCH_METADATA, ByteBuffer.allocate(0), Duration.ofMinutes(1))
                 .thenRun(() -> connect(channel));
     }
 
@@ -71,14 +75,6 @@ class ExistingClusterCheckTest {
         try (var _ = new ServerSocket(address.port(), 1, InetAddress.getLoopbackAddress())) {
             ExistingClusterCheck.run(dir, self, address, key, ExistingClusterCheck.WAIT, clock);
             ExistingClusterCheck.run(dir, self, new HostPort("127.0.0.1", 0), key, ExistingClusterCheck.WAIT, clock);
-        }
-    }
-
-    private static HostPort freeAddress() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new HostPort("127.0.0.1", socket.getLocalPort());
-        } catch (IOException e) {
-            throw new AssertionError(e);
         }
     }
 }

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,11 @@ class JoinOptionsCheckTest {
 
     private final SystemClock clock = new SystemClock();
     private final ClusterKey key = ClusterKey.random(new SecureRandom());
-    private final HostPort address = freeAddress();
+
+    @AutoClose
+    private final ReservedPort port = new ReservedPort();
+
+    private final HostPort address = port.address();
     private final AtomicInteger conflicts = new AtomicInteger();
 
     @BeforeEach
@@ -137,13 +142,5 @@ class JoinOptionsCheckTest {
         var texts = Map.of("log.dirs", dir.toString(), "listeners", "PLAINTEXT://127.0.0.1:0");
         var options = new JoinOptions(Optional.of(address), Optional.of(key), false);
         return NodeCredentials.loadOrCreate(NodeConfig.of(texts), options, new LocalDisk(), clock);
-    }
-
-    private static HostPort freeAddress() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new HostPort("127.0.0.1", socket.getLocalPort());
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 }

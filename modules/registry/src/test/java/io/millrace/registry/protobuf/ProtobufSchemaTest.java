@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.json.JsonValues;
+import io.millrace.model.CpuTime;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -14,6 +15,7 @@ import io.millrace.registry.schema.ParseResult.Invalid;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;
 import io.millrace.registry.schema.SchemaSource;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -313,10 +314,12 @@ class ProtobufSchemaTest {
     }
 
     @Test
-    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aHugeNumberIsRefusedAtOnce() {
-        var encoded = parse("message M { optional int64 n = 1; }").encode(JsonValues.parse("{\"n\":\"1e99999999\"}"));
-        assertInstanceOf(DecodedRecord.Mismatch.class, encoded);
+    void aHugeNumberIsRefusedAtOnce() throws Exception {
+        CpuTime.assertAtMost(Duration.ofSeconds(10), () -> {
+            var encoded =
+                    parse("message M { optional int64 n = 1; }").encode(JsonValues.parse("{\"n\":\"1e99999999\"}"));
+            assertInstanceOf(DecodedRecord.Mismatch.class, encoded);
+        });
     }
 
     @ParameterizedTest
