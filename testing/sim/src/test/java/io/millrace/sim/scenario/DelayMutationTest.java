@@ -18,29 +18,25 @@ class DelayMutationTest {
                         "D1",
                         "coordinator.delay.SourceBatches",
                         "add",
-                        new ReturnValue(true),
-                        1),
+                        new ReturnValue(true)),
                 new Mutation(
                         "forget which records were delivered",
                         "D1 L4",
                         "coordinator.delay.ChunkIndex",
                         "remove",
-                        new ReturnValue(false),
-                        1),
+                        new ReturnValue(false)),
                 new Mutation(
                         "deliver records in another batch when the outcome of the first is unknown",
                         "D1",
                         "queue.delay.DueBatchWriter",
                         "outcome",
-                        new ReturnConstant("UNKNOWN_PRODUCER"),
-                        1),
+                        new ReturnConstant("UNKNOWN_PRODUCER")),
                 new Mutation(
                         "do not repeat batches that could not be written",
                         "L4",
                         "queue.delay.DueBatchWriter",
                         "outcome",
-                        new ReturnConstant("DONE"),
-                        3));
+                        new ReturnConstant("DONE")));
     }
 
     @ParameterizedTest

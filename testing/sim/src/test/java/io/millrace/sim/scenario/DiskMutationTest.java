@@ -19,29 +19,25 @@ class DiskMutationTest {
                         "L3 L4",
                         "log.directory.LogDirectories",
                         "isGone",
-                        new ReturnValue(false),
-                        1),
+                        new ReturnValue(false)),
                 new Mutation(
                         "do not record in which directory a partition is",
                         "R2 R9 L3 L4 M5",
                         "log.directory.PartitionCopies",
                         "assign",
-                        new EmptyBody(),
-                        3),
+                        new EmptyBody()),
                 new Mutation(
                         "let lost replicas stay in the ISR",
                         "R1 R2 R9 L3 L4",
                         "metadata.controller.LostReplicas",
                         "report",
-                        new RemoveCall("add"),
-                        5),
+                        new RemoveCall("add")),
                 new Mutation(
                         "replace a log by an incomplete copy",
                         "R2 R9 L3 L4",
                         "replica.LogCopy",
                         "hasAllWritten",
-                        new ReturnValue(true),
-                        2));
+                        new ReturnValue(true)));
     }
 
     @ParameterizedTest

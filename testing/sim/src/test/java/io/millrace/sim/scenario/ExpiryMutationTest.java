@@ -18,15 +18,13 @@ class ExpiryMutationTest {
                         "R18 L3 L4 G3",
                         "model.PurgePoint",
                         "hasOvertaken",
-                        new ReturnValue(false),
-                        1),
+                        new ReturnValue(false)),
                 new Mutation(
                         "never delete expired delegation tokens",
                         "L4",
                         "broker.security.ExpiredTokenDeletion",
                         "check",
-                        new EmptyBody(),
-                        1));
+                        new EmptyBody()));
     }
 
     @ParameterizedTest

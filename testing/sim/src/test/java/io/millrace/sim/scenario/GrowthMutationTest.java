@@ -18,22 +18,19 @@ class GrowthMutationTest {
                         "L3",
                         "metadata.balance.MissingCopies",
                         "lacksCopies",
-                        new ReturnValue(false),
-                        2),
+                        new ReturnValue(false)),
                 new Mutation(
                         "refuse every move because its partition has changed",
                         "L3",
                         "metadata.controller.BalancingMoves",
                         "isCurrent",
-                        new ReturnValue(false),
-                        2),
+                        new ReturnValue(false)),
                 new Mutation(
                         "do not balance when this node becomes the controller",
                         "L3",
                         "quorum.QuorumPeers",
                         "startBalancer",
-                        new EmptyBody(),
-                        2));
+                        new EmptyBody()));
     }
 
     @ParameterizedTest

@@ -24,8 +24,7 @@ import java.util.List;
 /// @param type       the class, relative to `io.millrace`: `log.Segment`
 /// @param method     the method to change: all overloads, and for [Operator.RemoveCall] the lambdas in them too
 /// @param operator   how the method is changed
-/// @param seed       a seed that detects it
-record Mutation(String name, String invariants, String type, String method, Operator operator, long seed) {
+record Mutation(String name, String invariants, String type, String method, Operator operator) {
 
     /// How a method is changed.
     sealed interface Operator {

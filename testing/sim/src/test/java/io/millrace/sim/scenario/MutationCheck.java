@@ -1,38 +1,40 @@
 package io.millrace.sim.scenario;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
-import java.time.Duration;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/// Checks that the seed of a [Mutation] detects it.
+/// Checks that a scenario detects a [Mutation] with any seed within a fixed count.
 final class MutationCheck {
 
-    /// For how long another seed is searched for; `-Dsim.search.seconds=` changes it.
-    private static final Duration SEARCH_TIME = Duration.ofSeconds(Long.getLong("sim.search.seconds", 60));
+    // Each count is five times the seeds that the rarest mutation needs, since a change of the product or the
+    // simulator changes what each seed does.
+    private static final int MAX_STORAGE_SEEDS = 30_000;
+    private static final int MAX_CLUSTER_SEEDS = 5_000;
+
+    /// A seed of these scenarios takes milliseconds.
+    private static final Set<Scenario> STORAGE_SCENARIOS =
+            Set.of(Scenario.CRASHES, Scenario.RETRIES, Scenario.COMPACTIONS, Scenario.REPLICATION);
 
     private MutationCheck() {}
 
     static void assertDetected(Scenario scenario, Mutation mutation) throws ReflectiveOperationException {
-        assertDetected(new MutatingClassLoader(mutation).seeds(scenario), mutation, SEARCH_TIME);
+        int maxSeeds = STORAGE_SCENARIOS.contains(scenario) ? MAX_STORAGE_SEEDS : MAX_CLUSTER_SEEDS;
+        long seed = firstDetectingSeed(new MutatingClassLoader(mutation).seeds(scenario), mutation, maxSeeds);
+        System.out.printf("%s: seed %d detects: %s%n", scenario, seed, mutation);
     }
 
-    /// Fails if the seed of the mutation does not detect it, and names a seed that does.
+    /// Fails if none of the seeds from 1 to `maxSeeds` detects the mutation.
     ///
     /// @param run returns the violation in the run of a seed
-    static void assertDetected(LongFunction<String> run, Mutation mutation, Duration searchTime) {
-        if (mutation.isDetectedBy(run.apply(mutation.seed()))) return;
-        var failure = "%s: seed %d does not detect it".formatted(mutation, mutation.seed());
-        long deadlineNs = System.nanoTime() + searchTime.toNanos();
+    static long firstDetectingSeed(LongFunction<String> run, Mutation mutation, int maxSeeds) {
         var others = new TreeSet<String>();
-        long seed = 0;
-        do {
-            var violation = run.apply(++seed);
-            if (mutation.isDetectedBy(violation)) fail("%s; use seed %d: %s".formatted(failure, seed, violation));
-            others.add(violation.split(":", 2)[0]);
-        } while (System.nanoTime() - deadlineNs < 0);
-        fail("%s, nor do the seeds 1 to %d, which violate %s instead of %s; -Dsim.search.seconds= searches longer"
-                .formatted(failure, seed, others, mutation.invariants()));
+        for (long seed = 1; seed <= maxSeeds; seed++) {
+            var violation = run.apply(seed);
+            if (mutation.isDetectedBy(violation)) return seed;
+            if (!violation.isEmpty()) others.add(violation.split(":", 2)[0]);
+        }
+        throw new AssertionError("%s: the seeds 1 to %d violate %s instead of %s"
+                .formatted(mutation, maxSeeds, others, mutation.invariants()));
     }
 }

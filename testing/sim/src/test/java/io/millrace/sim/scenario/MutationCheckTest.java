@@ -1,35 +1,34 @@
 package io.millrace.sim.scenario;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MutationCheckTest {
 
-    private static final Mutation MUTATION = new Mutation("a bug", "R1", "log.Log", "flush", new EmptyBody(), 5);
+    private static final Mutation MUTATION = new Mutation("a bug", "R1", "log.Log", "flush", new EmptyBody());
 
-    private static void check(long detectingSeed, Duration searchTime) {
-        MutationCheck.assertDetected(seed -> seed == detectingSeed ? "R1: a lost record" : "", MUTATION, searchTime);
+    private final List<Long> triedSeeds = new ArrayList<>();
+
+    private String run(long seed) {
+        triedSeeds.add(seed);
+        return seed == 1 ? "" : seed == 2 ? "L3: no progress" : "R1: a lost record";
     }
 
     @Test
-    void theSeedOfTheMutationPasses() {
-        assertDoesNotThrow(() -> check(5, Duration.ZERO));
+    void theSearchStopsAtTheFirstDetection() {
+        assertEquals(3, MutationCheck.firstDetectingSeed(this::run, MUTATION, 10));
+        assertEquals(List.of(1L, 2L, 3L), triedSeeds);
     }
 
     @Test
-    void anOutdatedSeedFailsWithTheNewSeed() {
-        var failure = assertThrows(AssertionError.class, () -> check(17, Duration.ofMinutes(1)));
-        assertTrue(failure.toString().contains("use seed 17"), failure::toString);
-    }
-
-    @Test
-    void theSearchEndsInTime() {
-        var failure = assertThrows(AssertionError.class, () -> check(-1, Duration.ZERO));
-        assertTrue(failure.toString().contains("nor do the seeds 1 to 1,"), failure::toString);
+    void otherViolationsAndLaterSeedsDoNotCount() {
+        var failure =
+                assertThrows(AssertionError.class, () -> MutationCheck.firstDetectingSeed(this::run, MUTATION, 2));
+        assertEquals("a bug: the seeds 1 to 2 violate [L3] instead of R1", failure.getMessage());
     }
 }

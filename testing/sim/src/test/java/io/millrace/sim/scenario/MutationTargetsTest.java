@@ -27,8 +27,10 @@ class MutationTargetsTest {
                         ExpiryMutationTest.mutations(),
                         GrowthMutationTest.mutations(),
                         LinkMutationTest.mutations(),
+                        QueueMutationTest.mutations(),
                         ReassignmentMutationTest.reassignmentMutations(),
                         RemovalMutationTest.mutations(),
+                        RestoreMutationTest.mutations(),
                         ShareGroupMutationTest.mutations(),
                         StreamsGroupScenarioTest.mutations(),
                         TieringMutationTest.mutations())

@@ -16,45 +16,34 @@ class QueueMutationTest {
                         "Q6",
                         "coordinator.sharestate.RecordLock",
                         "remainingMs",
-                        new EmptyBody(),
-                        12),
+                        new EmptyBody()),
                 new Mutation(
                         "confirm that a dead letter is accepted",
                         "Q7",
                         "coordinator.delivery.InFlightRecords",
                         "isTooLateToAccept",
-                        new EmptyBody(),
-                        8),
+                        new EmptyBody()),
                 new Mutation(
                         "deliver all records of a key at once",
                         "Q2",
                         "queue.delivery.DeliveryHeaders",
                         "keyHash",
-                        new EmptyBody(),
-                        2),
-                new Mutation(
-                        "ignore priorities", "Q5", "queue.delivery.DeliveryHeaders", "priority", new EmptyBody(), 3),
+                        new EmptyBody()),
+                new Mutation("ignore priorities", "Q5", "queue.delivery.DeliveryHeaders", "priority", new EmptyBody()),
                 new Mutation(
                         "never wake a fetch that waits",
                         "Q1 Q3",
                         "queue.delivery.WaitingFetches",
                         "notifyFirst",
-                        new EmptyBody(),
-                        6),
+                        new EmptyBody()),
                 new Mutation(
-                        "retry without a pause",
-                        "Q4",
-                        "coordinator.delivery.RetryBackoff",
-                        "pauseMs",
-                        new EmptyBody(),
-                        1),
+                        "retry without a pause", "Q4", "coordinator.delivery.RetryBackoff", "pauseMs", new EmptyBody()),
                 new Mutation(
                         "begin with new records",
                         "Q3",
                         "queue.delivery.DeliverySettings",
                         "beginsWithFirstRecord",
-                        new EmptyBody(),
-                        1));
+                        new EmptyBody()));
     }
 
     @ParameterizedTest

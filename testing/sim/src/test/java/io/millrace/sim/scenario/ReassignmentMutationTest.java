@@ -17,29 +17,25 @@ class ReassignmentMutationTest {
                         "L3 L4 R7 R9",
                         "metadata.controller.ReassignmentRules",
                         "isComplete",
-                        new ReturnValue(true),
-                        2),
+                        new ReturnValue(true)),
                 new Mutation(
                         "remove the old replicas although too few others are in sync",
                         "L3 L4",
                         "metadata.controller.ReassignmentRules",
                         "count",
-                        new ReturnValue(9),
-                        19),
+                        new ReturnValue(9)),
                 new Mutation(
                         "never complete a reassignment",
                         "L4",
                         "metadata.controller.ReassignmentRules",
                         "isComplete",
-                        new ReturnValue(false),
-                        1),
+                        new ReturnValue(false)),
                 new Mutation(
                         "lose the reassignment when the partition is written to the metadata log",
                         "L4",
                         "metadata.image.ReplicaMove",
                         "isInProgress",
-                        new ReturnValue(false),
-                        1));
+                        new ReturnValue(false)));
     }
 
     @ParameterizedTest

@@ -19,29 +19,25 @@ class RemovalMutationTest {
                         "L4",
                         "metadata.balance.EmptiedNodes",
                         "next",
-                        new EmptyBody(),
-                        1),
+                        new EmptyBody()),
                 new Mutation(
                         "place new replicas on cordoned nodes",
                         "M8",
                         "metadata.placement.NodeSettings",
                         "isCordoned",
-                        new ReturnValue(false),
-                        5),
+                        new ReturnValue(false)),
                 new Mutation(
                         "remove a running node that still has replicas",
                         "L3 L4 R1 R7 R9",
                         "metadata.controller.NodeRemoval",
                         "removeRunning",
-                        new RemoveCall("count"),
-                        2),
+                        new RemoveCall("count")),
                 new Mutation(
                         "let a node that is emptied vote for ever",
                         "L4",
                         "metadata.controller.VoterSelection",
                         "isCandidate",
-                        new ReturnValue(true),
-                        2));
+                        new ReturnValue(true)));
     }
 
     @ParameterizedTest

@@ -18,36 +18,31 @@ class RestoreMutationTest {
                         "O10",
                         "tiering.lead.Inventory",
                         "hasRecordsOf",
-                        new ReturnValue(true),
-                        15),
+                        new ReturnValue(true)),
                 new Mutation(
                         "sweep although objects are missing",
                         "O10",
                         "tiering.lead.Inventory",
                         "isComplete",
-                        new ReturnValue(true),
-                        240),
+                        new ReturnValue(true)),
                 new Mutation(
                         "forget what a restore has left over",
                         "O10 L3",
                         "tiering.read.Adoption",
                         "excludes",
-                        new EmptyBody(),
-                        2),
+                        new EmptyBody()),
                 new Mutation(
                         "restore without checking the objects",
                         "O11",
                         "tiering.restore.IntactLogSearch",
                         "isComplete",
-                        new ReturnValue(true),
-                        25),
+                        new ReturnValue(true)),
                 new Mutation(
                         "give up offsets without saying so",
                         "O10",
                         "tiering.lead.Repair",
                         "lostOffsets",
-                        new EmptyBody(),
-                        25));
+                        new EmptyBody()));
     }
 
     @ParameterizedTest

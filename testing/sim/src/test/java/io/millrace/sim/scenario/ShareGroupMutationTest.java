@@ -20,57 +20,49 @@ class ShareGroupMutationTest {
                         "S1",
                         "coordinator.delivery.RecordRuns",
                         "set",
-                        new EmptyBody(),
-                        1),
+                        new EmptyBody()),
                 new Mutation(
                         "accept acknowledgements of records that another member has",
                         "S1",
                         "coordinator.delivery.InFlightRecords",
                         "mayAcknowledge",
-                        new ReturnValue(true),
-                        6),
+                        new ReturnValue(true)),
                 new Mutation(
                         "move the start offset past records that are not final",
                         "S2 S3",
                         "coordinator.delivery.RecordRuns",
                         "start",
-                        new CallInstead("firstNew"),
-                        4),
+                        new CallInstead("firstNew")),
                 new Mutation(
                         "deliver a record without limit",
                         "S2",
                         "coordinator.delivery.DeliveryLimits",
                         "maxDeliveries",
-                        new ReturnValue(1_000),
-                        8),
+                        new ReturnValue(1_000)),
                 new Mutation(
                         "store the start offset, but not the records after it",
                         "S1 S3",
                         "coordinator.delivery.UnstoredChanges",
                         "onFinished",
-                        new EmptyBody(),
-                        1),
+                        new EmptyBody()),
                 new Mutation(
                         "never take records back from members",
                         "S1 L4",
                         "coordinator.delivery.InFlightRecords",
                         "release",
-                        new EmptyBody(),
-                        6),
+                        new EmptyBody()),
                 new Mutation(
                         "begin with the first record after every reset",
                         "S2",
                         "queue.sharestate.RemoteShareStateStore",
                         "reset",
-                        new SetParameter(2, 0),
-                        7),
+                        new SetParameter(2, 0)),
                 new Mutation(
                         "confirm acknowledgements before they are replicated",
                         "S3",
                         "replica.host.StateMachineHost",
                         "logEndOffset",
-                        new ReturnValue(0),
-                        11));
+                        new ReturnValue(0)));
     }
 
     @ParameterizedTest

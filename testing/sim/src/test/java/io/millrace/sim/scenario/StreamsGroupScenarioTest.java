@@ -23,8 +23,7 @@ class StreamsGroupScenarioTest {
                 "G1",
                 "coordinator.group.streams.TaskReconciliationRules",
                 "isFree",
-                new ReturnValue(true),
-                12));
+                new ReturnValue(true)));
     }
 
     @Tag("nightly")
