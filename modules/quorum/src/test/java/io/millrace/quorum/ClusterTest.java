@@ -201,22 +201,35 @@ class ClusterTest {
     @Test
     void aLogThatHasStoppedByItselfIsReopened() throws Exception {
         failover = Failover.AFTER_TIMEOUT;
+        for (int tries = 1; !isLogOfDismissedVoterReopened(); tries++)
+            assertTrue(tries < 5, "the log is never reopened");
+    }
+
+    /// False if the log is deleted first: on a busy machine, its election timeout can grow beyond the grace period.
+    private boolean isLogOfDismissedVoterReopened() throws Exception {
         begin(3);
         var controller = controller();
         var followers = nodes.stream().filter(node -> node.id != controller.id).toList();
         var dismissed = followers.getFirst();
         await(() -> dismissed.recentEntries().isPresent());
         var ofFirstLog = dismissed.recentEntries().orElseThrow();
-        var emptying = new ConfigEdits(
-                ConfigResource.broker(followers.getLast().id),
-                List.of(new ConfigEdit("replicas.move.to", Op.SET, "any")));
-
-        controller.submitUntilDecided(new AlterConfigs(List.of(emptying), false));
-
-        await(() -> dismissed
+        Callable<Boolean> isReopened = () -> dismissed
                 .recentEntries()
                 .filter(entries -> !entries.equals(ofFirstLog))
-                .isPresent());
+                .isPresent();
+        editEmptying(followers.getLast(), Op.SET);
+        await(() -> isReopened.call()
+                || Files.notExists(dir.resolve(dismissed.id + "/metadata"))
+                || Files.notExists(dir.resolve(controller.id + "/metadata")));
+        if (isReopened.call()) return true;
+        editEmptying(followers.getLast(), Op.DELETE);
+        return false;
+    }
+
+    private static void editEmptying(QuorumNode node, Op op) throws Exception {
+        var edits =
+                new ConfigEdits(ConfigResource.broker(node.id), List.of(new ConfigEdit("replicas.move.to", op, "any")));
+        node.submitUntilDecided(new AlterConfigs(List.of(edits), false));
     }
 
     /// A node is fenced while it starts, although it votes already.

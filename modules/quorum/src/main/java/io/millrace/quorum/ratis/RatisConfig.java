@@ -24,6 +24,9 @@ final class RatisConfig {
 
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
+    /// On a busy machine, a Raft server that has just started takes long to respond.
+    private static final long NEW_VOTER_TIMEOUT_MS = 4_000;
+
     private static final TimeDuration NEVER = TimeDuration.valueOf(30, TimeUnit.DAYS);
 
     private RatisConfig() {}
@@ -65,6 +68,8 @@ final class RatisConfig {
     static void setElectionTimeout(RaftProperties properties, Duration timeout) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeout.toMillis() / 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeout.toMillis()));
+        // Ratis takes a new voter for silent since `timeout`, so only the rest is left for its first response.
+        RaftServerConfigKeys.setStagingTimeout(properties, millis(timeout.toMillis() + NEW_VOTER_TIMEOUT_MS));
     }
 
     /// A process that was paused continues afterwards: whether it is still the leader follows from the term, not
@@ -76,8 +81,7 @@ final class RatisConfig {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
         // Allows going from one voter to three in one step: with two voters, either failure would stop the quorum.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
-        // On a busy machine, a Raft server that has just started takes longer to respond than the default of 0.9 s.
-        RaftServerConfigKeys.setStagingTimeout(properties, millis(5000));
+
         RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
     }
 
