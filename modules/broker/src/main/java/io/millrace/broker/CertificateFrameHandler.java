@@ -6,6 +6,7 @@ import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
 import io.millrace.request.ConnectionState;
+import java.nio.ByteBuffer;
 import java.util.function.Function;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -29,6 +30,11 @@ public final class CertificateFrameHandler implements FrameHandler {
         if (connection.attachment() == null)
             ConnectionState.of(connection).setPrincipal(principals.apply(connection.certificateName()));
         return requests.onFrame(connection, frame);
+    }
+
+    @Override
+    public int pipelineOf(ByteBuffer frameStart) {
+        return requests.pipelineOf(frameStart);
     }
 
     @Override

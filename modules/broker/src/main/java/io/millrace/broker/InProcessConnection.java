@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// [FrameHandler]s as for Kafka's clients handle its requests, so the client logs in, and has the same rights and
 /// quotas.
 ///
-/// Any thread may use it; its state belongs to the event loop. Unlike those of a socket, responses do not wait for
-/// each other.
+/// Any thread may use it; its state belongs to the event loop. Unlike those of a socket, requests do not wait for
+/// each other: they belong to independent HTTP requests.
 public final class InProcessConnection extends SocketlessConnection implements AutoCloseable {
 
     private static final int SIZE_BYTES = Integer.BYTES;

@@ -23,6 +23,7 @@ import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
 import io.millrace.wire.RequestTooLargeException;
 import io.millrace.wire.ResponseWriter;
+import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /// Decodes Kafka request frames, dispatches them to the handlers of [ApiTable], and encodes the responses.
 ///
-/// Requests of one connection may be in progress concurrently; `net` sends the responses in order. A request of an
+/// The requests of a client's connection take effect in their order ([#pipelineOf]). A request of an
 /// API that only Apache Kafka has is refused with UNSUPPORTED_VERSION. The connection is closed if a frame is no
 /// request that Kafka would answer, or needs too much memory once it is parsed ([RequestMemory]).
 public final class KafkaFrameHandler implements FrameHandler {
@@ -78,6 +79,15 @@ public final class KafkaFrameHandler implements FrameHandler {
         return handle(connection, frame, accessDecisions(connection), memory);
     }
 
+    /// Consecutive produce requests overlap, and so do consecutive offset commits, so that they share a sync. They
+    /// reach each log in their order, and then only wait until they are durable.
+    @Override
+    public int pipelineOf(ByteBuffer frameStart) {
+        if (frameStart.remaining() < Short.BYTES) return NO_PIPELINE;
+        short api = frameStart.getShort(frameStart.position());
+        return api == ApiKeys.PRODUCE.id || api == ApiKeys.OFFSET_COMMIT.id ? api : NO_PIPELINE;
+    }
+
     /// What limits the client; null if it may do everything. Before the cluster can have ACLs, their rules would
     /// refuse every client.
     private @Nullable AccessDecisions accessDecisions(Connection connection) {
@@ -87,7 +97,8 @@ public final class KafkaFrameHandler implements FrameHandler {
         return level.includes(ClusterLevel.USERS) ? decisions : null;
     }
 
-    /// Handles the requests of other nodes, which may do everything.
+    /// Handles the requests of other nodes, which may do everything. They all overlap, because a node sends
+    /// independent requests over one connection.
     public FrameHandler forNodes() {
         return new FrameHandler() {
 

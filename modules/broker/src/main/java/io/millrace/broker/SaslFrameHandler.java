@@ -198,6 +198,11 @@ public final class SaslFrameHandler implements FrameHandler {
     }
 
     @Override
+    public int pipelineOf(ByteBuffer frameStart) {
+        return requests.pipelineOf(frameStart);
+    }
+
+    @Override
     public void onClosed(Connection connection) {
         requests.onClosed(connection);
     }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
+import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
+import io.millrace.net.RequestOrder;
 import io.millrace.request.RecordedMetrics;
 import io.millrace.request.RequestMemory;
 import io.millrace.request.TestConnection;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -28,6 +31,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -297,5 +301,51 @@ class KafkaFrameHandlerTest {
         fixture.advanceTime(60_000);
         assertTrue(response.isDone());
         fixture.memory.release(fixture.memory.maxBytes());
+    }
+
+    /// Starts requests as a socket does, and returns how many are in progress when the next request has to wait.
+    private int countOverlapping(FrameHandler handler, Stream<TestFrame> frames) {
+        var order = new RequestOrder(handler::pipelineOf);
+        int count = 0;
+        for (var frame : frames.toList()) {
+            if (!order.mayStart(frame.bytes(), 0, frame.bytes().remaining())) break;
+            assertFalse(order.start(handler, client, frame).isDone());
+            count++;
+        }
+        fixture.advanceTime(60_000);
+        return count;
+    }
+
+    private TestFrame produce() {
+        var partition = new PartitionProduceData().setRecords(MemoryRecords.readableRecords(fixture.batch(10)));
+        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(120_000);
+        request.topicData().add(new TopicProduceData().setName("orders").setPartitionData(List.of(partition)));
+        return TestFrame.of(ApiKeys.PRODUCE, 12, request);
+    }
+
+    private static TestFrame listOffsets() {
+        return TestFrame.of(ApiKeys.LIST_OFFSETS, 1, new ListOffsetsRequestData());
+    }
+
+    @Test
+    void offsetsAreNotListedWhileAnEarlierFetchWaits() {
+        fixture.createOrders(1);
+        var fetch = TestFrame.of(ApiKeys.FETCH, 18, waiting(1));
+        assertEquals(1, countOverlapping(frameHandler, Stream.of(fetch, listOffsets())));
+    }
+
+    @Test
+    void aRunOfProduceRequestsOverlapsAndTheNextRequestWaitsForIt() {
+        fixture.createOrders(1);
+        var frames = Stream.concat(Stream.generate(this::produce).limit(50), Stream.of(listOffsets()));
+        assertEquals(50, countOverlapping(frameHandler, frames));
+        assertEquals(50, fixture.orders(0).logEndOffset());
+    }
+
+    @Test
+    void theRequestsOfANodeOverlap() {
+        fixture.createOrders(1);
+        var fetches = Stream.generate(() -> TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
+        assertEquals(3, countOverlapping(frameHandler.forNodes(), fetches.limit(3)));
     }
 }

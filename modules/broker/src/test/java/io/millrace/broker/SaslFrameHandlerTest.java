@@ -13,6 +13,7 @@ import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.TestConnection;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -215,5 +217,19 @@ class SaslFrameHandlerTest {
                 new SaslAuthenticateResponseData(body(response, 5), (short) 2).errorCode());
         assertFalse(client.closeAfterResponsesReason.isEmpty());
         assertEquals(1, fixture.metrics.value("millrace_logins_total", "result", "failure"));
+    }
+
+    @Test
+    void onlyProduceRequestsAndOffsetCommitsOverlapOnSecuredListenersToo() {
+        for (var secured : List.of(handler, new CertificateFrameHandler(handler, _ -> KafkaPrincipal.ANONYMOUS))) {
+            for (var api : ApiKeys.values()) {
+                boolean overlaps = api == ApiKeys.PRODUCE || api == ApiKeys.OFFSET_COMMIT;
+                assertEquals(
+                        overlaps ? api.id : FrameHandler.NO_PIPELINE,
+                        secured.pipelineOf(ByteBuffer.allocate(2).putShort(0, api.id)),
+                        api.name);
+            }
+            assertEquals(FrameHandler.NO_PIPELINE, secured.pipelineOf(ByteBuffer.allocate(1)));
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -186,9 +187,14 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
     }
 
     @Override
+    public int pipelineOf(ByteBuffer frameStart) {
+        return handler.pipelineOf(frameStart);
+    }
+
+    @Override
     public void onFrame(SocketConnection connection, ReceivedFrame frame) {
         if (connection.isMovable(frame) && moveToChosenLoop(connection, frame)) return;
-        connection.addResponse(handler.onFrame(connection, frame));
+        connection.addResponse(connection.order().start(handler, connection, frame));
     }
 
     /// Returns false if the connection stays on its loop.

@@ -1,5 +1,7 @@
 package io.millrace.net;
 
+import java.nio.ByteBuffer;
+
 /// Receives the frames and the end of a [SocketConnection]: the [Acceptor] of an inbound connection, the
 /// [Connector] of an outbound one. Called on the connection's loop.
 sealed interface ConnectionOwner permits Acceptor, Connector {
@@ -9,6 +11,11 @@ sealed interface ConnectionOwner permits Acceptor, Connector {
 
     /// Whose memory its connections use.
     Traffic traffic();
+
+    /// See [FrameHandler#pipelineOf].
+    default int pipelineOf(ByteBuffer frameStart) {
+        return 0;
+    }
 
     /// A complete frame was received.
     void onFrame(SocketConnection connection, ReceivedFrame frame);

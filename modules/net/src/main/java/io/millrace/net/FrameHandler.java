@@ -7,6 +7,9 @@ import java.util.OptionalInt;
 /// Processes the requests that arrive on the connections of a [Listener].
 public interface FrameHandler {
 
+    /// For [#pipelineOf]: the request overlaps with no other request of its connection.
+    int NO_PIPELINE = -1;
+
     /// A connection was accepted. Called on its loop, before the first [#onFrame].
     default void onOpened(Connection connection) {}
 
@@ -19,6 +22,16 @@ public interface FrameHandler {
     /// @param loopCount  how many loops serve connections
     default OptionalInt chooseLoop(ByteBuffer firstFrame, int loopCount) {
         return OptionalInt.empty();
+    }
+
+    /// Which requests of a connection overlap. Consecutive requests with the same number start without waiting for
+    /// each other. Any other request waits until all earlier responses are complete. By default all requests
+    /// overlap.
+    ///
+    /// @param frameStart the frame without its 4-byte size, or only its beginning; must be left unchanged
+    /// @return [#NO_PIPELINE] also if there are too few bytes to tell
+    default int pipelineOf(ByteBuffer frameStart) {
+        return 0;
     }
 
     /// A complete frame was received, here without its 4-byte size. Called on the connection's loop.

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// After a large frame the next one is expected to be large too. Only little of it is read before it has its own
 /// chunk, so that hardly anything is copied.
 ///
-/// Complete frames that may not be handed over yet, because the connection is at its limit, stay in place. If they
-/// stay for long, the periodic check moves them to a chunk of their own too.
+/// Complete frames that may not be handed over yet, because of a limit or of earlier requests, stay in place. If
+/// they stay for long, the periodic check moves them to a chunk of their own too.
 ///
 /// # Memory limit for all requests
 ///
@@ -162,7 +162,11 @@ final class FrameReceiver {
         int frameEnd = SIZE_FIELD_BYTES + bytes.getInt(0);
         int readEnd = Math.min(Math.min(frameEnd, target.capacity()) - end, MAX_READ_BYTES) + end;
         bytes.limit(readEnd).position(end);
-        boolean readsNext = readEnd == frameEnd && !limitsReads() && !connection.isPaused();
+        // waiting bytes are in one chunk, so nothing is read behind a frame that may have to wait
+        boolean readsNext = readEnd == frameEnd
+                && !limitsReads()
+                && !connection.isPaused()
+                && connection.order().mayStart(bytes, SIZE_FIELD_BYTES, end - SIZE_FIELD_BYTES);
         var shared = readsNext ? pool.sharedChunk(ChunkPool.MIN_READ_BYTES) : null;
         int sharedPosition = pool.position();
         int read = shared == null
@@ -245,6 +249,7 @@ final class FrameReceiver {
                     break;
                 }
                 if (to - position - SIZE_FIELD_BYTES < size) break;
+                if (!connection.order().mayStart(bytes, position + SIZE_FIELD_BYTES, size)) break;
                 frameCount++;
                 lastFrameBytes = SIZE_FIELD_BYTES + size;
                 connection.handleFrame(new ReceivedFrame(source, position + SIZE_FIELD_BYTES, size));

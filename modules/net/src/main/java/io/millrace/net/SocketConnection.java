@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /// An inbound connection is read only while its pending requests and the memory of its unsent responses are within
 /// the limits. Otherwise frames that are received already wait too, until sending responses has made space.
 ///
+/// A request also waits for earlier requests ([RequestOrder]). That can take as long as the client likes, so the
+/// request stays in the socket if possible, and not in memory that all connections share.
+///
 /// Outbound connections have no read back-pressure: the server stops reading while its responses are not consumed,
 /// so pausing here could deadlock. They have no idle timeout either; the caller closes them.
 final class SocketConnection extends SelectionHandler implements Connection {
@@ -38,6 +41,7 @@ final class SocketConnection extends SelectionHandler implements Connection {
     private final ResponseQueue responses;
     private final PeerTimeouts timeouts;
     private final RequestPause pause;
+    private final RequestOrder order;
     private int interestOps = SelectionKey.OP_READ;
     private boolean closed;
 
@@ -81,6 +85,7 @@ final class SocketConnection extends SelectionHandler implements Connection {
                 this, driver.pool(owner.traffic()), owner.traffic().maxFrameBytes(driver.limits()));
         responses = new ResponseQueue(this);
         timeouts = new PeerTimeouts(driver.limits(), receiver, responses, driver.nowNs());
+        order = new RequestOrder(owner::pipelineOf);
         pause = new RequestPause(driver, () -> driver.enqueue(this, SelectionKey.OP_READ));
     }
 
@@ -294,6 +299,10 @@ final class SocketConnection extends SelectionHandler implements Connection {
         throw new IllegalStateException("the connection is not encrypted");
     }
 
+    RequestOrder order() {
+        return order;
+    }
+
     ConnectionOwner owner() {
         return owner;
     }
@@ -399,11 +408,11 @@ final class SocketConnection extends SelectionHandler implements Connection {
 
     /// Whether only the frame that is received in part may be read to its end.
     ///
-    /// Complete frames are handled nevertheless, and a partial one is completed: memory that all connections share
-    /// must not be occupied for as long as a pause takes. Of the next frame only the size is read, so that the end
-    /// of the connection is noticed.
+    /// In the pause for a quota, complete frames are handled nevertheless, and a partial frame is completed:
+    /// memory that all connections share must not be occupied for as long as a pause takes. Behind an exclusive
+    /// request both wait. Of the next frame only the size is read, so that the end of the connection is noticed.
     boolean isPaused() {
-        return pause.isActive();
+        return pause.isActive() || order.isExclusive();
     }
 
     @Override
@@ -449,6 +458,7 @@ final class SocketConnection extends SelectionHandler implements Connection {
         return !waitsForMemory
                 && !receiver.hasCompleteFrames()
                 && !(isPaused() && receiver.hasOnlySizeField())
+                && !(order.isExclusive() && receiver.hasPartialFrame())
                 && mayHandleFrame()
                 && !transport.isReadPaused();
     }

@@ -1,7 +1,7 @@
 /// # net: event loops and TCP connections
 ///
 /// Event loops with their threads, timers and task queues, and TCP connections that carry frames
-/// with a 4-byte size in front. A connection belongs to one loop. Its requests are processed concurrently, and the
+/// with a 4-byte size in front. A connection belongs to one loop. Its handler says which requests overlap, and the
 /// responses are sent in the order of the requests.
 ///
 /// - **Responsible for** selectors, sockets, receive buffers, limits on connections and memory, timeouts of peers.
@@ -22,7 +22,7 @@
 /// - TLS: [TlsEngineFactory], `TlsTransport`, `TlsBuffers`, `TlsUpgrade`, `AnonymousTls`, `ForeignProtocol`,
 ///   `ReportedCauses`.
 /// - Sockets and frames: `SocketConnection`, `Transport`, `FrameReceiver`, `ResponseQueue`, `PeerTimeouts`,
-///   `RequestPause`, [Frame], [OutboundFrame].
+///   `RequestPause`, [RequestOrder], [Frame], [OutboundFrame].
 /// - Turns of clients: `FairQueue`, `LoopClient`.
 /// - Receive memory: [Traffic], `ReceiveBudget`, `ChunkPool`, `Chunk`, `DirectMemory`, `ByteBudget`.
 /// - Limits and metrics: [NetLimits], `CloseReason`, `ClosingCause`, `LogRateLimiter`, `ClosingLog`,

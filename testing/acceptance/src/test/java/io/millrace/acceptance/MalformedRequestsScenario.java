@@ -234,20 +234,19 @@ class MalformedRequestsScenario {
         }
     }
 
-    /// A waiting Fetch does not block later requests on its connection: the Produce after it completes it.
+    /// A waiting Fetch holds back later requests on its connection, so it does not see the Produce after it.
     @Test
-    @MillraceOnly("Kafka processes one request per connection at a time")
-    void aRequestIsProcessedWhileTheOneBeforeItWaits() throws Exception {
-        var topic = TestTopics.create(broker, "pipeline-wake", 1);
+    void requestsTakeEffectInTheirOrder() throws Exception {
+        var topic = TestTopics.create(broker, "pipeline-order", 1);
         try (var rpc = RawConnection.connect(broker)) {
-            rpc.send(ApiKeys.FETCH, BatchRequests.FETCH_BY_NAME, BatchRequests.fetchRequest(topic, 0, 0, 85_000, MIB));
+            rpc.send(ApiKeys.FETCH, BatchRequests.FETCH_BY_NAME, BatchRequests.fetchRequest(topic, 0, 0, 500, MIB));
             rpc.send(
                     ApiKeys.PRODUCE,
                     BatchRequests.PRODUCE_BY_NAME,
-                    BatchRequests.produceRequest(topic, 0, BatchRequests.uncompressed("wake up")));
+                    BatchRequests.produceRequest(topic, 0, BatchRequests.uncompressed("later")));
             rpc.socket().setSoTimeout((int) TIMEOUT.toMillis());
             FetchResponseData fetched = rpc.receive();
-            assertTrue(BatchRequests.onlyPartition(fetched).records().sizeInBytes() > 0);
+            assertEquals(0, BatchRequests.onlyPartition(fetched).records().sizeInBytes());
             ProduceResponseData produced = rpc.receive();
             assertEquals(0, BatchRequests.onlyPartition(produced).errorCode());
         }

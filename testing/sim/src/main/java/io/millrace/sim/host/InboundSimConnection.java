@@ -14,6 +14,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// The server end of a simulated connection. Responses are sent in the order of the requests.
+///
+/// Unlike on a socket, all requests overlap: a simulated client sends over one connection what a real client would
+/// send over several.
 final class InboundSimConnection implements Connection, SimConnection.End {
 
     private final long id;
