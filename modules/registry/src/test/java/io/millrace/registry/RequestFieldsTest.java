@@ -63,7 +63,9 @@ class RequestFieldsTest {
             42204 | PUT    | /mode                           | {'mode':'FORWARD'}
             400   | POST   | /subjects/a/versions            | {'schemaTagsToAdd':[{'tags':['PII']}]}
             400   | DELETE | /subjects/a?dryRun              | ``
-            400   | DELETE | /subjects/a?permanent=yes       | ``
+            400   | DELETE | /subjects/a?dryRun=None         | ``
+            0     | POST   | /subjects/a/versions?normalize=None | {'schema':''}
+            0     | GET    | /subjects/a/versions?deleted=undefined | ``
             400   | DELETE | /subjects/a?dryRun=true         | ``
             0     | GET    | /schemas/ids/1?format=&x=false  | ``
             0     | GET    | /schemas/ids/1?format=ignore_extensions | ``
@@ -174,5 +176,13 @@ class RequestFieldsTest {
     void headFindsASubjectWhoseSlashesWereDecoded() {
         client.register("shop%2Fmoney", "\"int\"");
         assertEquals(0, send("HEAD", "/subjects/shop/money/versions/1", ""));
+    }
+
+    @Test
+    void aFlagThatIsNotTrueIsFalse() {
+        client.register("a", "\"int\"");
+        assertEquals(0, send("DELETE", "/subjects/a?permanent=yes", ""));
+        assertEquals("[]", client.get("/subjects?deleted=undefined"));
+        assertEquals("[\"a\"]", client.get("/subjects?deleted=True"));
     }
 }

@@ -3,27 +3,10 @@ package io.millrace.registry.rest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/// Checks the flags of a query. Unknown parameters are ignored, as in Confluent's registry, and an empty value
-/// counts as none.
+/// Checks the flags of a query. Unknown parameters are ignored, as in Confluent's registry, and a flag is false
+/// unless it is `true`: clients send an unset flag as `None` or `undefined`.
 final class QueryParameters {
-
-    private static final Set<String> FLAGS = Set.of(
-            "aliases",
-            "cascadeLifecycle",
-            "defaultToGlobal",
-            "deleted",
-            "deletedAsNegative",
-            "deletedOnly",
-            "dryRun",
-            "fetchMaxId",
-            "force",
-            "latestOnly",
-            "normalize",
-            "permanent",
-            "recursive",
-            "verbose");
 
     /// How Confluent's Python client spells some names.
     private static final Map<String, String> SPELLINGS =
@@ -37,21 +20,16 @@ final class QueryParameters {
         return renamed;
     }
 
-    /// @throws IllegalArgumentException if a flag cannot be read, or a dry run would change something
+    /// Only `dryRun` is checked: every other flag is harmless if it is mistaken for false.
+    ///
+    /// @throws IllegalArgumentException if a request that may be meant as a dry run would change something
     static void check(Call call) {
-        call.parameters().forEach((name, values) -> {
-            if (FLAGS.contains(name)) values.forEach(value -> checkFlag(name, value));
-        });
+        for (var value : call.values("dryRun")) {
+            if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false"))
+                throw new IllegalArgumentException("dryRun must be true or false");
+        }
         if (call.flag("dryRun") && !call.variables().containsKey("resourceId")) {
             throw new IllegalArgumentException("only associations have a dry run");
-        }
-    }
-
-    private static void checkFlag(String name, String value) {
-        // A user who writes `?dryRun` does not expect a change.
-        if (value.isEmpty() && !name.equals("dryRun")) return;
-        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-            throw new IllegalArgumentException(name + " must be true or false");
         }
     }
 }
