@@ -6,8 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /// Reads a partition's offsets from the checkpoint files in the broker's data directory.
@@ -23,6 +26,9 @@ final class CheckpointedOffsets {
     private static final Map<String, Integer> DORMANT_FIELDS =
             Map.of(START_OFFSETS_FILE, 2, DURABLE_OFFSETS_FILE, 3, RECOVERY_POINTS_FILE, 5);
 
+    /// The topic and the partition with which a line begins. The seal of a checkpoint is no partition.
+    private static final Pattern ENTRY = Pattern.compile("(?!__seal )([\\w.-]+) (\\d+) ");
+
     private CheckpointedOffsets() {}
 
     /// The log start offset. Records before it are deleted, though segments may still contain some of them. 0 if
@@ -35,6 +41,20 @@ final class CheckpointedOffsets {
     /// incomplete batches after it. 0 if there is no checkpoint.
     static long durableEnd(Path partition) throws IOException {
         return Math.max(read(partition, DURABLE_OFFSETS_FILE), read(partition, RECOVERY_POINTS_FILE));
+    }
+
+    /// Whether the checkpoints of a data directory say that one of these partitions has had records.
+    static boolean hasRecords(Path data, Predicate<String> partitions) throws IOException {
+        for (var file : List.of(DURABLE_OFFSETS_FILE, RECOVERY_POINTS_FILE, DORMANT_OFFSETS_FILE)) {
+            if (Files.notExists(data.resolve(file))) continue;
+            for (var line : Files.readAllLines(data.resolve(file), StandardCharsets.ISO_8859_1)) {
+                var entry = ENTRY.matcher(line);
+                if (!entry.lookingAt()) continue;
+                var name = entry.group(1) + "-" + entry.group(2);
+                if (partitions.test(name) && durableEnd(data.resolve(name)) > 0) return true;
+            }
+        }
+        return false;
     }
 
     private static long read(Path partition, String file) throws IOException {

@@ -75,8 +75,8 @@ final class LogDump extends CliCommand {
     @Override
     public int run() throws Exception {
         prepareCodecs();
+        if (Files.isDirectory(path) || PartitionDir.isEmptyPartition(path)) return dumpPartition();
         if (!Files.exists(path)) throw CommandException.notFound("no such file or directory: " + path, null);
-        if (Files.isDirectory(path)) return dumpPartition();
         var name = path.getFileName().toString();
         if (name.endsWith(".index"))
             return dumpIndex(IndexEntries.readOffsetIndex(path, PartitionDir.baseOffset(path)), true);
@@ -92,12 +92,16 @@ final class LogDump extends CliCommand {
 
     private int dumpPartition() throws CommandException, IOException {
         var partitions = PartitionDir.find(path);
+        if (partitions.isEmpty())
+            throw CommandException.notFound("no partitions in " + path, "name a partition directory");
         if (partitions.size() > 1 || !partitions.getFirst().path().equals(path)) {
             throw new CommandException(
                     ExitCode.USAGE,
                     path + " contains " + CountFormat.format(partitions.size(), "partition"),
                     "choose one of them, such as " + partitions.getFirst().path());
         }
+        if (partitions.getFirst().segments().isEmpty())
+            note(partitions.getFirst().emptyNote());
         int exitCode = ExitCode.OK;
         for (var segment : partitions.getFirst().segments()) exitCode = Math.max(exitCode, dumpSegment(segment));
         return exitCode;

@@ -79,6 +79,7 @@ final class LogVerify extends CliCommand {
 
     private PartitionCheck.Result check(PartitionDir partition, List<Finding> all)
             throws CommandException, IOException {
+        if (partition.segments().isEmpty()) note(partition.emptyNote());
         var check = new PartitionCheck(partition, withRecords);
         for (var segment : partition.selected()) {
             checkedBytes += check.check(segment);

@@ -13,7 +13,7 @@ final class PartitionCheck {
 
     /// The totals of a partition.
     ///
-    /// @param first       the first offset; null without a segment
+    /// @param first       the first offset; null if all segments were deleted during the check
     /// @param end         one past the last offset of the last valid batch
     /// @param quarantined the number of quarantined offsets
     record Result(
@@ -54,9 +54,12 @@ final class PartitionCheck {
         this.withRecords = withRecords;
         startOffset = CheckpointedOffsets.startOffset(partition.path());
         durableEnd = CheckpointedOffsets.durableEnd(partition.path());
+        if (partition.segments().isEmpty()) first = 0L;
         boolean isAll = partition.selected().equals(partition.segments());
         long from = isAll ? 0 : PartitionDir.baseOffset(partition.selected().getFirst());
-        long next = partition.nextBaseOffset(partition.selected().getLast());
+        long next = isAll
+                ? SegmentScanner.UNKNOWN
+                : partition.nextBaseOffset(partition.selected().getLast());
         long until = next == SegmentScanner.UNKNOWN ? Long.MAX_VALUE : next;
         quarantine = QuarantinedOffsets.read(partition.path(), Math.max(startOffset, from), until);
         offsetGaps = new OffsetGaps(quarantine, startOffset);

@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,6 +76,7 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
 
     /// `path` itself if it is a partition directory, otherwise the partitions in it.
     static List<PartitionDir> find(Path path) throws CommandException, IOException {
+        if (isEmptyPartition(path)) return List.of(new PartitionDir(path, List.of()));
         if (!Files.exists(path)) throw CommandException.notFound("no such directory: " + path, null);
         if (!Files.isDirectory(path)) throw CommandException.usage(path + " is not a directory");
         var direct = segments(path);
@@ -86,12 +88,35 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
             var segments = segments(child);
             if (!segments.isEmpty()) found.add(new PartitionDir(child, segments));
         }
-        if (found.isEmpty()) {
+        if (found.isEmpty() && (!isDataDirectory(path) || CheckpointedOffsets.hasRecords(path, _ -> true))) {
             throw CommandException.notFound(
                     "no partitions in " + path, "name a broker's data directory, or a partition directory");
         }
         found.sort(Comparator.comparing(PartitionDir::topic).thenComparingInt(PartitionDir::number));
         return found;
+    }
+
+    /// Whether `path` names a partition of which a data directory has no records. A partition gets its directory
+    /// with its first record, so this is also true of a partition that does not exist.
+    static boolean isEmptyPartition(Path path) throws IOException {
+        var absolute = path.toAbsolutePath().normalize();
+        var data = absolute.getParent();
+        if (data == null || !isDataDirectory(data)) return false;
+        var name = absolute.getFileName().toString();
+        boolean lacksSegments =
+                Files.isDirectory(path) ? segments(path).isEmpty() : Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
+        return PARTITION.matcher(name).matches()
+                && lacksSegments
+                && !CheckpointedOffsets.hasRecords(data, name::equals);
+    }
+
+    private static boolean isDataDirectory(Path path) {
+        return Files.isRegularFile(path.resolve("meta.properties"));
+    }
+
+    /// What the user is told about a partition without segments.
+    String emptyNote() {
+        return name() + " has no log files here: it is empty, is stored elsewhere, or does not exist";
     }
 
     private static List<Path> segments(Path directory) throws IOException {
