@@ -123,7 +123,7 @@ class AdministrationScenario {
 
         tenant
         user delete @ --yes
-        DELETE users/@
+        DELETE users/@?delete_acls=true
         alter cluster kafka-cluster
 
         nothing

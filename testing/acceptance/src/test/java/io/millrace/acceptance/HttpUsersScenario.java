@@ -55,6 +55,22 @@ class HttpUsersScenario {
             assertEquals(0, admin.get("acls").at("/acls").size());
             admin.expect(200, "DELETE", "users/billing", "");
             admin.expect(404, "DELETE", "users/billing", "");
+            aclsOutliveTheirUserUnlessAsked(admin);
+        }
+    }
+
+    private static void aclsOutliveTheirUserUnlessAsked(HttpApi admin) {
+        for (var type : List.of("topic", "group", "transactional_id"))
+            admin.expect(201, "POST", "acls", ACL.replace("read", "all").replace("topic", type));
+        admin.expect(201, "POST", "acls", ACL.replace("allow", "deny"));
+        var own = admin.get("acls").get("acls");
+        admin.expect(201, "POST", "acls", ACL.replace("billing", "*"));
+        for (boolean deletesAcls : List.of(false, true)) {
+            admin.expect(201, "POST", "users", "{\"name\": \"billing\", \"password\": \"third password\"}");
+            var deleted = admin.expect(200, "DELETE", "users/billing" + (deletesAcls ? "?delete_acls=true" : ""), "");
+            assertEquals(deletesAcls ? 1 : 5, admin.get("acls").get("acls").size());
+            assertEquals(own, deleted.get("acls"));
+            assertEquals(deletesAcls, deleted.get("acls_deleted").asBoolean());
         }
     }
 

@@ -114,6 +114,23 @@ public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
         return Plan.of(steps);
     }
 
+    /// Deletes the user and exactly these ACLs.
+    ///
+    /// The permissions end first, as in [#delete]. The denials end last, so the user never gains a permission.
+    ///
+    /// @param acls of the user
+    public Plan deleteWithAcls(String name, List<Acl> acls) throws ClientException {
+        return deletionOf(acls, Acl.Permission.ALLOW)
+                .then(delete(name, List.of(), false))
+                .then(deletionOf(acls, Acl.Permission.DENY));
+    }
+
+    private static Plan deletionOf(List<Acl> acls, Acl.Permission permission) {
+        var selected =
+                acls.stream().filter(acl -> acl.permission() == permission).toList();
+        return selected.isEmpty() ? Plan.of() : Plan.of(new Acls.Delete(selected, false));
+    }
+
     public List<String> mechanismNames(String name) {
         return mechanisms.getOrDefault(name, List.of()).stream()
                 .map(ScramMechanism::mechanismName)

@@ -161,7 +161,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "users", none, UserRoutes::list);
         routes.add("POST", "users", DryRun.PARAMETERS, UserRoutes::create);
         routes.add("PUT", "users/{user}", DryRun.PARAMETERS, UserRoutes::setPassword);
-        routes.add("DELETE", "users/{user}", DryRun.PARAMETERS, UserRoutes::delete);
+        routes.add("DELETE", "users/{user}", UserRoutes.DELETE_PARAMETERS, UserRoutes::delete);
         routes.add("GET", "tokens", none, TokenRoutes::list);
         routes.add("POST", "tokens", none, TokenRoutes::create);
         routes.add("POST", "tokens/{token}/renew", DryRun.PARAMETERS, TokenRoutes::renew);

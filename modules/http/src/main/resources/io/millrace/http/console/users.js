@@ -82,13 +82,16 @@ function setPassword(name, onChanged) {
 }
 
 function remove(name, onChanged) {
+  const withAcls = h('input', {type: 'checkbox', name: 'delete_acls'});
   openDialog({
     title: `Delete ${name}?`,
     action: 'Delete',
     dangerous: true,
-    content: h('p', null, 'The user cannot log in any more. Its permissions stay, for a new user with the same name.'),
+    content: h('div', null,
+      h('p', null, 'The user cannot log in any more. Permissions that stay apply to a new user with the same name.'),
+      h('p', null, h('label', null, withAcls, ' Delete its permissions too'))),
     submit: async () => {
-      await send('DELETE', path`users/${name}`);
+      await send('DELETE', path`users/${name}`, {query: {delete_acls: withAcls.checked}});
       note(`Deleted ${name}`);
       await onChanged();
     },

@@ -69,7 +69,7 @@ public final class AclRoutes {
                 request, Plan.of(new Acls.Delete(List.of(acl), false)), _ -> RestResponse.ofTree(200, toJson(acl)));
     }
 
-    private static Object toJson(Acl acl) {
+    static Object toJson(Acl acl) {
         return Json.object(
                 "principal",
                 acl.principal(),

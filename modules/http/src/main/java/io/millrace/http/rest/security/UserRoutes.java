@@ -11,12 +11,16 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.Json;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// `/api/v1/users`: the users that log in with a password.
 public final class UserRoutes {
 
     private static final String EXAMPLE = "for example {\"name\": \"billing\", \"password\": \"...\"}";
+
+    public static final Set<String> DELETE_PARAMETERS = Set.of("dry_run", "delete_acls");
 
     private record User(String name, String password) {}
 
@@ -54,11 +58,18 @@ public final class UserRoutes {
         return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("name", name)));
     }
 
-    /// `DELETE users/{user}`.
+    /// `DELETE users/{user}`. Its ACLs stay for a new user of that name, unless `delete_acls` is set.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var name = request.parameter("user");
-        var plan = Users.read(request.kafka()).delete(name, Acls.readIfEnabled(request.kafka()), false);
-        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("name", name)));
+        boolean deletesAcls = request.flag("delete_acls", false);
+        var users = Users.read(request.kafka());
+        var acls = Acls.readIfEnabled(request.kafka()).stream()
+                .filter(acl -> acl.principal().equals("User:" + name))
+                .toList();
+        var plan = users.deleteWithAcls(name, deletesAcls ? acls : List.of());
+        var result = Json.object(
+                "name", name, "acls", acls.stream().map(AclRoutes::toJson).toList(), "acls_deleted", deletesAcls);
+        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, result));
     }
 
     private static User parse(RestRequest request) throws Problem {
