@@ -223,7 +223,10 @@ public final class ApiTable {
                 5,
                 new GroupPositionsHandler(
                         new SequentialHandler<>(
-                                new OtherReadersHandler(new ListGroupsHandler(groups), groups), loops, _ -> true),
+                                new OtherReadersHandler(
+                                        new ListGroupsHandler(groups), groups, groups::submitToAll, context.shards()),
+                                loops,
+                                _ -> true),
                         groups,
                         shareStore,
                         loops));

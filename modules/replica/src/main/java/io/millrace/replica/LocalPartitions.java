@@ -27,6 +27,8 @@ final class LocalPartitions {
         @Nullable
         PartitionSlot[] slots = new PartitionSlot[0];
 
+        boolean isFetched;
+
         LocalTopic(String name, TopicMetrics metrics) {
             this.name = name;
             this.metrics = metrics;
@@ -65,6 +67,16 @@ final class LocalPartitions {
             if (slot != null) found.add(slot);
         }
         return found;
+    }
+
+    void markFetched(Uuid topic) {
+        var localTopic = topics.get(topic);
+        if (localTopic != null) localTopic.isFetched = true;
+    }
+
+    boolean isFetched(Uuid topic) {
+        var localTopic = topics.get(topic);
+        return localTopic != null && localTopic.isFetched;
     }
 
     /// Every partition that is open.

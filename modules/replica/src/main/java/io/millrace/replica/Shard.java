@@ -160,6 +160,16 @@ public final class Shard {
         return slots.stream().flatMap(slot -> Stream.ofNullable(slot.replica())).toList();
     }
 
+    /// A consumer fetches from a partition of this topic, perhaps through a view.
+    public void markFetched(Uuid topic) {
+        localPartitions.markFetched(topic);
+    }
+
+    /// Whether a consumer has fetched from this shard's partitions of a topic since the node started.
+    public boolean isFetched(Uuid topic) {
+        return localPartitions.isFetched(topic);
+    }
+
     /// Opens a partition for background work if it is dormant, behind the partitions that clients wait for.
     public void wakeSoon(PartitionId id) {
         var slot = localPartitions.find(id);

@@ -10,19 +10,24 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 /// its group coordinators. The answer includes groups that the user may not see, and names none.
 public final class OtherReadersField {
 
-    private static final int BYTES = 2 + 2 * Integer.BYTES;
+    private static final int MIN_BYTES = 2 + 2 * Integer.BYTES;
 
     /// @param queue empty if every group counts
     public record Question(String topic, String queue) {}
 
+    /// @param hasConsumerGroups whether another group has offsets
+    /// @param mayHaveConsumers false only if certainly no consumer has fetched, and no other group subscribes.
+    ///     An older node does not send it, which counts as true
     /// @param answered     how many coordinators the answer is from
     /// @param coordinators how many the cluster has
-    public record Answer(boolean hasConsumerGroups, boolean hasQueues, int answered, int coordinators) {
+    public record Answer(
+            boolean hasConsumerGroups, boolean hasQueues, boolean mayHaveConsumers, int answered, int coordinators) {
 
         public Answer plus(Answer other) {
             return new Answer(
                     hasConsumerGroups || other.hasConsumerGroups,
                     hasQueues || other.hasQueues,
+                    mayHaveConsumers || other.mayHaveConsumers,
                     answered + other.answered,
                     Math.max(coordinators, other.coordinators));
         }
@@ -47,18 +52,24 @@ public final class OtherReadersField {
     }
 
     public static ListGroupsResponseData response(Answer answer) {
-        var content = ByteBuffer.allocate(BYTES)
+        var content = ByteBuffer.allocate(MIN_BYTES + 1)
                 .put((byte) (answer.hasConsumerGroups() ? 1 : 0))
                 .put((byte) (answer.hasQueues() ? 1 : 0))
                 .putInt(answer.answered())
-                .putInt(answer.coordinators());
+                .putInt(answer.coordinators())
+                .put((byte) (answer.mayHaveConsumers() ? 1 : 0));
         return PrivateTag.OTHER_READERS.add(content.array(), new ListGroupsResponseData());
     }
 
     /// Empty if the user may not describe both topic and queue, or the node does not know the field.
     public static Optional<Answer> answer(ListGroupsResponseData response) {
         return PrivateTag.OTHER_READERS
-                .find(response, BYTES)
-                .map(in -> new Answer(in.get() != 0, in.get() != 0, in.getInt(), in.getInt()));
+                .find(response, MIN_BYTES)
+                .map(in -> new Answer(
+                        in.get() != 0,
+                        in.get() != 0,
+                        in.limit() == MIN_BYTES || in.get(MIN_BYTES) != 0,
+                        in.getInt(),
+                        in.getInt()));
     }
 }

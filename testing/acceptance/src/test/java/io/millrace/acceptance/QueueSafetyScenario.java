@@ -238,6 +238,29 @@ class QueueSafetyScenario {
     }
 
     @Test
+    void aTopicThatWasReadWithoutCommitsKeepsItsRecords(@TempDir Path directory) throws Exception {
+        write("stock", "a", "");
+        root.get("topics/stock/messages");
+        var queue = "{'name': 'stock', 'ttl_ms': 3600000, 'num_partitions': 2}";
+        var created = post(root, 201, "queues", queue);
+        assertFalse(root.get("topics/stock").get("config").has("retention.consumers"));
+        assertTrue(created.get("warnings").toString().contains("may have read"), created.toString());
+        assertEquals(3_600_000, created.at("/settings/ttl_ms").asLong());
+
+        post(
+                root,
+                200,
+                "consumer-groups/warehouse/offsets",
+                "{'topic':'stock','partitions':[{'partition':0,'offset':0}]}");
+        post(root, 200, "queues", queue);
+        var file = Files.writeString(directory.resolve("c.yaml"), "queues: [{name: stock, retries: 7, ttl: 2h}]");
+        run("apply -f " + file);
+        assertEquals(7, root.get("queues/stock").at("/settings/retries").asInt());
+        run("queue delete stock --yes");
+        assertEquals(1, root.get("topics/stock/messages").get("messages").size());
+    }
+
+    @Test
     void aDeletionKeepsTheTopicsOfOthers() {
         run("topic create sales --config retention.consumers=sales");
         run("queue create sales --topic sales");

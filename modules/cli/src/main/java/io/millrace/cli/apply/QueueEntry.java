@@ -9,6 +9,7 @@ import io.millrace.client.plan.Step;
 import io.millrace.client.queue.NewQueue;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
+import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueSettings;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
@@ -95,10 +96,12 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     Plan plan(RequestSender kafka, ExistingTopics existing, Plan earlier, Collection<String> readers) throws Exception {
         var own = topic.namesConsumers() ? topic.keptFor(readers) : topic;
         boolean changesTopic = hasOwnTopic() && existing.has(queue.name());
-        if (existing.queue(queue.name())
-                .filter(found ->
-                        found.topicName().equals(queue.topicName()) && (found.topic() == null || !hasOwnTopic()))
-                .isPresent())
+        var found = existing.queue(queue.name()).orElse(null);
+        if (found != null
+                && found.topicName().equals(queue.topicName())
+                && (found.topic() == null
+                        || !hasOwnTopic()
+                        || new QueueQueries(kafka).sharesTopicOfItsName(queue.name())))
             // the cluster protects the order of keys only when the queue has it
             return QueueChanges.plan(kafka, queue.name(), queue.settings())
                     .then(changesTopic ? own.plan(kafka, existing) : Plan.of());

@@ -42,6 +42,7 @@ public final class QueueChanges {
             throws IOException, InterruptedException {
         var topic = parts.ownTopic(kafka);
         if (parts.owns(topic)) return topic;
+        if (parts.topics().contains(parts.name()) && QueueSource.isSharedBy(kafka, parts)) return topic;
         throw new ClientException(new Failure.Conflict(
                 "time to live and delay belong to a topic, and queue %s has none of its own".formatted(parts.name()),
                 "change them for all groups of the topic with: millrace config set delivery.ttl.ms=MS --topic TOPIC"));

@@ -117,7 +117,8 @@ public final class QueueCreation {
         boolean hasBegun = begun != null
                 && (begun.containsAll(source.topic().leaders().keySet())
                         || !parts.workers().isEmpty());
-        return (isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : Plan.of())
+        return (isNew() && source.isShared() ? keptTopic() : Plan.of())
+                .then(isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : Plan.of())
                 .then(wanted.topic() == null ? ownTopic() : sharedTopic())
                 .then(deadLetters.creation(wanted, source.maxBytes(), isDeadLetterTopicAutomatic))
                 .then(hasBegun ? Plan.of() : Plan.of(new BeginReading(wanted.name(), wanted.topicName())));
@@ -143,7 +144,10 @@ public final class QueueCreation {
             throw conflict(
                     "queue %s exists, and reads %s".formatted(name, String.join(", ", parts.topics())),
                     "choose another name, or see: millrace queue describe " + name);
-        if (wanted.topic() == null && source.exists() && !source.isUnclaimed() && !parts.owns(source.config()))
+        if (wanted.topic() == null
+                && source.exists()
+                && source.claim() == QueueSource.Claim.NONE
+                && !parts.owns(source.config()))
             throw conflict(
                     "topic %s exists, and was not made for a queue".formatted(name),
                     "choose another name, or read the topic as it is with: millrace queue create %s --topic %s"
@@ -181,6 +185,7 @@ public final class QueueCreation {
 
     /// A record stays until the queue has finished it, however long that takes and whatever the cluster's defaults are.
     private Plan ownTopic() throws ClientException {
+        if (source.isShared()) return partitions();
         var config = wanted.settings().topicConfig();
         if (source.exists() && !source.isUnclaimed())
             return source.config().change(config).then(partitions());
@@ -198,6 +203,19 @@ public final class QueueCreation {
         var warning = "a client has used topic %s first; from now on it deletes the records that the queue has finished"
                 .formatted(wanted.name());
         return partitions().then(new Plan(List.of(ChangeSettings.ofTopic(wanted.name(), config)), List.of(warning)));
+    }
+
+    /// A topic that others may read keeps its retention. Its changes precede the settings of the group, with which
+    /// the queue may count as complete.
+    private Plan keptTopic() {
+        var warning =
+                "other clients may have read topic %1$s, so it keeps its replicas and its retention: finished jobs"
+                        + " stay, and unfinished jobs expire with them; if only the queue needs the records, type:"
+                        + " millrace config set retention.consumers=%1$s retention.ms=-1 cleanup.policy=delete"
+                        + " delivery.delay=on --topic %1$s";
+        return source.config()
+                .change(wanted.settings().topicConfig())
+                .then(new Plan(List.of(), List.of(warning.formatted(wanted.name()))));
     }
 
     /// Nobody has chosen the partitions of a topic that its first use has created, so they are no conflict.

@@ -97,7 +97,7 @@ record QueueParts(
             throws IOException, InterruptedException {
         var call = Call.of(OtherReadersField.request(new OtherReadersField.Question(topic, queue)));
         return Retries.within(kafka.timeout(), () -> {
-            var all = new OtherReadersField.Answer(false, false, 0, 0);
+            var all = new OtherReadersField.Answer(false, false, false, 0, 0);
             for (int node : NodeRequests.unfencedNodes(kafka)) {
                 var answer = OtherReadersField.answer(kafka.send(node, call, kafka.timeout()));
                 if (answer.isEmpty()) return answer;

@@ -153,6 +153,11 @@ public final class QueueQueries {
                 settings));
     }
 
+    /// Whether a queue cannot make the topic of its name its own, because other clients may have read it first.
+    public boolean sharesTopicOfItsName(String name) throws IOException, InterruptedException {
+        return QueueSource.isSharedBy(kafka, QueueParts.find(kafka, name));
+    }
+
     /// Whether a queue other than `known` may read a topic or its views, also a queue that is hidden from the user.
     public boolean mayHaveOtherQueues(String topic, String known) throws IOException, InterruptedException {
         return QueueParts.otherReaders(kafka, topic, known)

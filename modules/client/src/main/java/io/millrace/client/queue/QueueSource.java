@@ -14,14 +14,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param config    of the topic that has the records; may be unknown
 /// @param isPlanned whether an earlier step creates it
-/// @param isUnclaimed whether the first use of the queue's name has created it, and no other group reads it
 /// @param maxBytes  the size limit of its records; null if it is not known
 record QueueSource(
         QueueTopic topic,
         ResourceConfig config,
         boolean isPlanned,
-        boolean isUnclaimed,
+        Claim claim,
         @Nullable Long maxBytes) {
+
+    /// What a queue may do with a topic that the first use of its name has created.
+    enum Claim {
+        /// Nobody else has read the topic, so it becomes the queue's own.
+        TAKE_OVER,
+        /// Somebody else may need the records, so the queue reads them and deletes none.
+        SHARE,
+        /// It is no such topic, or belongs to the queue or to somebody else already.
+        NONE
+    }
 
     /// @param planned the topics that earlier steps create, by name
     static QueueSource find(RequestSender kafka, QueueParts parts, NewQueue wanted, Map<String, TopicSpec> planned)
@@ -35,16 +44,38 @@ record QueueSource(
         if (topic.exists() && wanted.topic() == null) config.requireKnown(kafka);
         if (wanted.topic() != null && !config.isKnown() && !planned.containsKey(config.name()))
             requireRecordsAreKept(kafka, parts, isPlanned ? config.name() : name, config);
-        boolean isUnclaimed = wanted.topic() == null
-                && FirstUse.hasCreated(topic.id())
-                && config.ownNames().stream()
-                        .noneMatch(own -> own.startsWith("retention.") || own.startsWith("cleanup."))
-                && QueueParts.otherReaders(kafka, name, name)
-                        .filter(others -> !others.hasConsumerGroups() && !others.hasQueues())
-                        .isPresent();
+        var claim =
+                wanted.topic() == null && FirstUse.hasCreated(topic.id()) ? claim(kafka, parts, config) : Claim.NONE;
         var maxBytes = config.number(TopicSettings.MAX_MESSAGE_BYTES);
         if (maxBytes == null) maxBytes = ResourceConfig.ofAnyNode(kafka).number("message.max.bytes");
-        return new QueueSource(topic, config, isPlanned, isUnclaimed, maxBytes);
+        return new QueueSource(topic, config, isPlanned, claim, maxBytes);
+    }
+
+    private static Claim claim(RequestSender kafka, QueueParts parts, ResourceConfig config)
+            throws IOException, InterruptedException {
+        if (config.ownNames().stream().noneMatch(own -> own.startsWith("retention.") || own.startsWith("cleanup."))) {
+            var others =
+                    QueueParts.otherReaders(kafka, parts.name(), parts.name()).orElse(null);
+            if (others != null && !others.hasConsumerGroups() && !others.hasQueues())
+                return others.mayHaveConsumers() ? Claim.SHARE : Claim.TAKE_OVER;
+        }
+        // a creation can be repeated after the other readers have committed offsets, or have set a retention
+        boolean isCreated = parts.isConfigured() && parts.begun().containsKey(parts.name());
+        return isCreated && !parts.owns(config) ? Claim.SHARE : Claim.NONE;
+    }
+
+    /// Whether the topic with the name of a queue stands in for its own topic, see [Claim#SHARE].
+    static boolean isSharedBy(RequestSender kafka, QueueParts parts) throws IOException, InterruptedException {
+        return FirstUse.hasCreated(QueueTopic.find(kafka, parts.name()).id())
+                && claim(kafka, parts, parts.ownTopic(kafka)) == Claim.SHARE;
+    }
+
+    boolean isUnclaimed() {
+        return claim == Claim.TAKE_OVER;
+    }
+
+    boolean isShared() {
+        return claim == Claim.SHARE;
     }
 
     private static ResourceConfig configOf(RequestSender kafka, String topic, Map<String, TopicSpec> planned)

@@ -1,6 +1,7 @@
 package io.millrace.queue.retention;
 
 import io.millrace.config.TopicSettings;
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.PositionsFound;
@@ -8,11 +9,17 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.OtherReadersField;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -20,10 +27,17 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 /// Answers a ListGroups with an [OtherReadersField].
 ///
 /// @param others handles all other requests
+/// @param submitToAll submits a command to every group coordinator of this node
 public record OtherReadersHandler(
         ApiHandler<ListGroupsRequestData, ListGroupsResponseData> others,
-        GroupPositionsHandler.Coordinators coordinators)
+        GroupPositionsHandler.Coordinators coordinators,
+        BiFunction<Shard, LongFunction<GroupCommand>, Promise<List<GroupResponse>>> submitToAll,
+        Shards shards)
         implements ApiHandler<ListGroupsRequestData, ListGroupsResponseData> {
+
+    /// In these states the subscriptions of a classic group may be unknown, so that it is listed for every topic.
+    /// What such a group has read is known from its fetches.
+    private static final Set<String> STATES_WITHOUT_SUBSCRIPTION = Set.of("Empty", "PreparingRebalance");
 
     @Override
     public Promise<ListGroupsResponseData> handle(RequestContext context, ListGroupsRequestData request) {
@@ -37,9 +51,44 @@ public record OtherReadersHandler(
                 .topic(TopicNameRules.CONSUMER_OFFSETS)
                 .map(offsets -> offsets.partitions().size())
                 .orElse(0);
-        return coordinators
-                .findPositions(context.shard(), queries(context.image(), question.topic()))
-                .map(responses -> OtherReadersField.response(answer(responses.values(), question.queue(), all)));
+        var queries = queries(context.image(), question.topic());
+        // positions come first, so that a coordinator that is still loading makes the client ask again
+        return coordinators.findPositions(context.shard(), queries).flatMap(responses -> {
+            var signs = new ArrayList<>(List.of(mayBeFetched(context, question.topic())));
+            for (var query : queries)
+                signs.add(mayHaveSubscribers(context, query.topic().topic(), question.queue()));
+            return Promise.allOf(signs)
+                    .map(found -> OtherReadersField.response(
+                            answer(responses.values(), question.queue(), found.contains(true), all)));
+        });
+    }
+
+    /// Nodes remember fetches only in memory. A leader knows of all fetches only in the first leader epoch,
+    /// because every restart or change of the leader begins another epoch.
+    private Promise<Boolean> mayBeFetched(RequestContext context, String name) {
+        var topic = context.image().topic(name).orElse(null);
+        if (topic == null)
+            return Promise.completed(context.image().readableTopic(name).isPresent());
+        if (topic.partitions().stream().anyMatch(partition -> partition.leaderEpoch() > 0))
+            return Promise.completed(true);
+        var byShard = shards.all().stream()
+                .map(shard -> shards.call(
+                        shard, context.shard(), owner -> Promise.completed(owner.isFetched(topic.id())), () -> true))
+                .toList();
+        return Promise.allOf(byShard).map(fetched -> fetched.contains(true));
+    }
+
+    private Promise<Boolean> mayHaveSubscribers(RequestContext context, String topic, String queue) {
+        return submitToAll
+                .apply(context.shard(), token -> new GroupCommand.ListAll(token, Set.of(), Set.of(), topic))
+                .map(responses -> responses.stream().anyMatch(response -> mayHaveSubscribers(response, queue)));
+    }
+
+    private static boolean mayHaveSubscribers(GroupResponse response, String queue) {
+        if (!(response instanceof GroupResponse.Listed(var groups))) return true;
+        return groups.stream()
+                .anyMatch(
+                        group -> !group.group().equals(queue) && !STATES_WITHOUT_SUBSCRIPTION.contains(group.state()));
     }
 
     private static List<PositionQuery> queries(ClusterImage image, String name) {
@@ -52,7 +101,8 @@ public record OtherReadersHandler(
     }
 
     /// A coordinator that refuses may be loading, or has been replaced.
-    private static OtherReadersField.Answer answer(Collection<GroupResponse> responses, String queue, int all) {
+    private static OtherReadersField.Answer answer(
+            Collection<GroupResponse> responses, String queue, boolean mayHaveConsumers, int all) {
         boolean hasConsumerGroups = false;
         boolean hasQueues = false;
         int answered = 0;
@@ -64,6 +114,6 @@ public record OtherReadersHandler(
                 hasQueues |= found.shareGroups().keySet().stream().anyMatch(group -> !group.equals(queue));
             }
         }
-        return new OtherReadersField.Answer(hasConsumerGroups, hasQueues, answered, all);
+        return new OtherReadersField.Answer(hasConsumerGroups, hasQueues, mayHaveConsumers, answered, all);
     }
 }
