@@ -14,7 +14,7 @@ public final class CpuTime {
 
     private CpuTime() {}
 
-    /// Runs `work` on a thread of its own, and fails without waiting for its end when it has used up `limit`. Choose
+    /// Runs `work` on a thread of its own, and fails as soon as it has used up `limit`. Choose
     /// an input that takes a tenth of the limit at most, and many times the limit with the wrong algorithm.
     public static void assertAtMost(Duration limit, Runnable work) throws InterruptedException, ExecutionException {
         var task = new FutureTask<>(work, true);

@@ -7,6 +7,7 @@ import io.millrace.model.Promise;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -193,9 +194,8 @@ final class TestServer implements AutoCloseable {
         /// Waits until the connection is closed or reset.
         boolean isEnded() {
             try {
-                while (true) {
-                    if (in.read() < 0) return true;
-                }
+                in.transferTo(OutputStream.nullOutputStream());
+                return true;
             } catch (java.net.SocketTimeoutException e) {
                 return false;
             } catch (IOException e) {

@@ -205,7 +205,7 @@ class ClusterTest {
             assertTrue(tries < 5, "the log is never reopened");
     }
 
-    /// False if the log is deleted first: on a busy machine, its election timeout can grow beyond the grace period.
+    /// False if the log is deleted first: on a busy machine, its election timeout can exceed the grace period.
     private boolean isLogOfDismissedVoterReopened() throws Exception {
         begin(3);
         var controller = controller();

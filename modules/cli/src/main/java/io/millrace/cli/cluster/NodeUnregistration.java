@@ -19,7 +19,7 @@ final class NodeUnregistration {
     /// controller.
     private static final Duration HANDOVER_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final long RETRY_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /// After this many failed attempts, the reason is printed. A change of the voters usually needs fewer.
     private static final int REPORTED_ATTEMPT = 4;
@@ -27,12 +27,13 @@ final class NodeUnregistration {
     private NodeUnregistration() {}
 
     static void remove(AdminCommand command, Admin admin, NodeStatus node) throws Exception {
-        remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()), command::note);
+        remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()), command::note, RETRY_INTERVAL);
     }
 
     /// @param request  sends one UnregisterBroker request, and throws the error of its response
     /// @param progress receives a line for the user
-    static void remove(NodeStatus node, Callable<?> request, Consumer<String> progress) throws Exception {
+    static void remove(NodeStatus node, Callable<?> request, Consumer<String> progress, Duration retryInterval)
+            throws Exception {
         boolean isStopped = node.state() == NodeState.FENCED;
         long deadlineNs = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
         for (int attempt = 1; ; attempt++) {
@@ -45,7 +46,7 @@ final class NodeUnregistration {
                 if (isStopped || System.nanoTime() - deadlineNs > 0) throw e;
                 if (attempt == REPORTED_ATTEMPT) progress.accept("waiting: " + e.getMessage());
             }
-            LockSupport.parkNanos(RETRY_INTERVAL_NS);
+            LockSupport.parkNanos(retryInterval.toNanos());
         }
     }
 }

@@ -185,7 +185,7 @@ public final class Consume extends CliCommand {
         try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
                 consumer;
                 var decoder = createDecoder(printer.format())) {
-            var loop = new ConsumeLoop(consumer, printer, max, stop);
+            var loop = new ConsumeLoop(consumer, printer, max, stop, ConsumeLoop.REFETCH_TIME);
             if (decoder != null) loop.decodeWith(decoder);
             if (field != null) loop.select(FieldFilter.parse(field).orElseThrow());
             return consumeTopic(consumer, stop, loop, begin, end);

@@ -36,7 +36,7 @@ final class ConsumeLoop {
     private static final long COMMIT_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
 
     /// For how long a corrupt record is fetched again, and how often.
-    private static final long REFETCH_NS = Duration.ofSeconds(5).toNanos();
+    static final Duration REFETCH_TIME = Duration.ofSeconds(5);
 
     private static final long REFETCH_INTERVAL_NS = Duration.ofMillis(100).toNanos();
 
@@ -44,6 +44,7 @@ final class ConsumeLoop {
     private final RecordPrinter printer;
     private final long maxRecords;
     private final StopRequest stopRequest;
+    private final Duration refetchTime;
 
     /// Null if records are printed as they are.
     private @Nullable RecordDecoding decoder;
@@ -65,12 +66,19 @@ final class ConsumeLoop {
 
     private long firstDamageNs;
 
-    /// @param maxRecords the maximum number of records to print
-    ConsumeLoop(Consumer<byte[], byte[]> consumer, RecordPrinter printer, long maxRecords, StopRequest stopRequest) {
+    /// @param maxRecords  the maximum number of records to print
+    /// @param refetchTime see [#REFETCH_TIME]
+    ConsumeLoop(
+            Consumer<byte[], byte[]> consumer,
+            RecordPrinter printer,
+            long maxRecords,
+            StopRequest stopRequest,
+            Duration refetchTime) {
         this.consumer = consumer;
         this.printer = printer;
         this.maxRecords = maxRecords;
         this.stopRequest = stopRequest;
+        this.refetchTime = refetchTime;
     }
 
     void decodeWith(RecordDecoding decoding) {
@@ -177,7 +185,7 @@ final class ConsumeLoop {
         long nowNs = System.nanoTime();
         if (!damage.isSameRecord(lastDamage)) firstDamageNs = nowNs;
         lastDamage = damage;
-        if (damage.isRefusedByBroker() || nowNs - firstDamageNs > REFETCH_NS) throw damage;
+        if (damage.isRefusedByBroker() || nowNs - firstDamageNs > refetchTime.toNanos()) throw damage;
         consumer.seek(damage.partition(), damage.offset());
         LockSupport.parkNanos(REFETCH_INTERVAL_NS);
     }

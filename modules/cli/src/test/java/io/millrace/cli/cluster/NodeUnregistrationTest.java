@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.client.cluster.NodeState;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +26,8 @@ class NodeUnregistrationTest {
                     responses.remove().maybeThrow();
                     return null;
                 },
-                progress::add);
+                progress::add,
+                Duration.ZERO);
     }
 
     /// The node that is removed may be the controller, and then hands over to another one.

@@ -172,6 +172,7 @@ class DamagedRecordExceptionTest {
     private static ConsumeLoop loop(Damaged consumer, ByteArrayOutputStream out) {
         var printer =
                 new RecordPrinter(new Format.Plain(Codec.TEXT), false, false, false, "\n", new StandardOutput(out));
-        return new ConsumeLoop(consumer, printer, Long.MAX_VALUE, new StopRequest(consumer::wakeup));
+        return new ConsumeLoop(
+                consumer, printer, Long.MAX_VALUE, new StopRequest(consumer::wakeup), Duration.ofMillis(1));
     }
 }
