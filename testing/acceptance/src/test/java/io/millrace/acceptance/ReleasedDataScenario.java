@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// printed for all other records, and `group describe --json` for the groups. 9677a8e is release 0.1.
 /// 1c087a8 is release 0.2, and has also stored something with each feature that it added.
 /// So has a18a764, release 0.3, whose archives also contain its `bucket`.
+/// 5f0c0e3, release 0.4, has stored the same, and its partitions were dormant.
 @MillraceOnly("the data directories are Millrace's")
 class ReleasedDataScenario {
 
@@ -76,12 +77,12 @@ class ReleasedDataScenario {
     }
 
     @ParameterizedTest
-    @CsvSource({"stopped, 0", "killed, 500"})
+    @CsvSource({"a18a764, stopped, 0", "a18a764, killed, 500", "5f0c0e3, stopped, 0", "5f0c0e3, killed, 500"})
     @Tag("full")
-    void whatTheFeaturesOfTheThirdReleaseStoredCanBeRead(String state, int lateRecords, @TempDir Path store)
-            throws IOException {
-        var expected = Files.readAllLines(RELEASED.resolve("a18a764/expected.json"));
-        var archive = RELEASED.resolve("a18a764/" + state + ".tar.gz");
+    void whatTheFeaturesOfLaterReleasesStoredCanBeRead(
+            String release, String state, int lateRecords, @TempDir Path store) throws IOException {
+        var expected = Files.readAllLines(RELEASED.resolve(release).resolve("expected.json"));
+        var archive = RELEASED.resolve(release).resolve(state + ".tar.gz");
         try (var tar = ChildProcess.start("tar", store, List.of("tar", "xzf", archive.toString(), "bucket"))) {
             tar.awaitSuccess();
         }
@@ -100,11 +101,15 @@ class ReleasedDataScenario {
             assertEquals(List.of("three"), run(bootstrap, "consume", "mails", "--share-group", "mails", "--max", "1"));
             assertEquals(numbers(100, "%d"), run(bootstrap, "consume", "far"), "the mirror of a paused link");
             assertTrue(String.join("", run(bootstrap, "link", "list", "--json")).contains("\"east\""));
-
-            run(bootstrap, "config", "set", "--topic", "orders", "unclean.leader.election.enable=true");
-            var dryRun = run(bootstrap, "cluster", "upgrade", "--dry-run");
-            assertTrue(dryRun.stream().anyMatch(line -> line.endsWith("in a failover: orders")), dryRun::toString);
+            if (release.equals("a18a764")) assertUpgradeWarnsOfUncleanElections(bootstrap);
         }
+    }
+
+    /// The setting had no effect before release 0.4.
+    private static void assertUpgradeWarnsOfUncleanElections(String bootstrap) {
+        run(bootstrap, "config", "set", "--topic", "orders", "unclean.leader.election.enable=true");
+        var dryRun = run(bootstrap, "cluster", "upgrade", "--dry-run");
+        assertTrue(dryRun.stream().anyMatch(line -> line.endsWith("in a failover: orders")), dryRun::toString);
     }
 
     private static List<String> numbers(int last, String format) {
