@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,16 +41,11 @@ class SystemTestsScenario {
         run(List.of(command.split(" ", -1)));
     }
 
-    /// The launcher of the release builds it from its sources in the history of this repository.
+    /// [RollingUpgradeScenario] upgrades the previous release.
     @ParameterizedTest
     @ValueSource(strings = {"9677a8e", "1c087a8", "a18a764"})
-    void aClusterOfAReleaseIsUpgraded(String release, @TempDir Path checkout) {
-        var build = "git -C \"$1\" archive \"$2\" | tar x && MILLRACE_AOT=off bin/millrace --version";
-        var command = List.of("sh", "-c", build, "sh", SCRIPTS.resolve("../..").toString(), release);
-        try (var builder = ChildProcess.start("the build of " + release, checkout, command)) {
-            assertEquals(0, builder.awaitExit(TIMEOUT), builder::transcript);
-        }
-        run(List.of("rolling-upgrade", checkout.resolve("dist/target/millrace").toString(), "--once"));
+    void aClusterOfAReleaseIsUpgraded(String release) {
+        run(List.of("rolling-upgrade", Releases.distribution(release).toString(), "--once"));
     }
 
     private static void run(List<String> words) {
