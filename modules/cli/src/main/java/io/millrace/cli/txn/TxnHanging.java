@@ -1,8 +1,10 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -57,7 +59,13 @@ final class TxnHanging extends AdminCommand {
     }
 
     private List<TopicDescription> topics() throws Exception {
-        if (topics.isEmpty()) return TopicQueries.describeAll(admin());
+        if (topics.isEmpty()) {
+            // A view has no producers, and refuses the request for them.
+            var views = ViewDefinition.all(ClusterAdmin.kafka(admin()));
+            return TopicQueries.describeAll(admin()).stream()
+                    .filter(topic -> !views.containsKey(topic.name()))
+                    .toList();
+        }
         var descriptions = new ArrayList<TopicDescription>();
         for (var topic : topics) descriptions.add(TopicQueries.describe(admin(), topic));
         return descriptions;
