@@ -1,0 +1,3 @@
+topics:
+  - name: applied
+    partitions: 1
