@@ -90,6 +90,19 @@ public final class PartitionRequests {
         });
     }
 
+    /// Reads the batch with the offset before `end`, and waits for it only if the log has that offset.
+    ///
+    /// A broker handles one fetch of a connection at a time, so the waits for many partitions would add up to a
+    /// timeout.
+    public static Promise<Reply<Read>> readBefore(Brokers brokers, PartitionAddress address, long end) {
+        return Replies.then(read(brokers, address, end - 1, new FetchRequestData().setMaxBytes(1)), atOnce -> {
+            if (atOnce.isOutOfRange() || !atOnce.batches().isEmpty()) return Replies.answered(atOnce);
+            return Replies.then(
+                    isOutOfRange(brokers, address, end),
+                    isMissing -> isMissing ? Replies.answered(atOnce) : read(brokers, address, end - 1, 1));
+        });
+    }
+
     private static Promise<Reply<FetchResponseData.PartitionData>> fetch(
             Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {
         addTo(request, address, offset, request.maxBytes());

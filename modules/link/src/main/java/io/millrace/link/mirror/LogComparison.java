@@ -55,7 +55,7 @@ final class LogComparison {
             return Replies.failed("the source names a former leader of " + address);
         var own = last;
         if (own == null) return compareOffsets(false);
-        return Replies.then(PartitionRequests.read(source, address, end - 1, 1), read -> {
+        return Replies.then(PartitionRequests.readBefore(source, address, end), read -> {
             if (read.batches().isEmpty() || read.batches().getFirst().baseOffset() >= end) return compareOffsets(false);
             var theirs = read.batches().getFirst();
             boolean isOther = own.contradicts(BatchIdentity.of(theirs));
