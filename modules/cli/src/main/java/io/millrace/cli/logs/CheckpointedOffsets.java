@@ -26,8 +26,8 @@ final class CheckpointedOffsets {
     private static final Map<String, Integer> DORMANT_FIELDS =
             Map.of(START_OFFSETS_FILE, 2, DURABLE_OFFSETS_FILE, 3, RECOVERY_POINTS_FILE, 5);
 
-    /// The topic and the partition with which a line begins. The seal of a checkpoint is no partition.
-    private static final Pattern ENTRY = Pattern.compile("(?!__seal )([\\w.-]+) (\\d+) ");
+    /// The topic and the partition with which a line begins.
+    private static final Pattern ENTRY = Pattern.compile("([\\w.-]+) (\\d+) ");
 
     private CheckpointedOffsets() {}
 
@@ -43,16 +43,26 @@ final class CheckpointedOffsets {
         return Math.max(read(partition, DURABLE_OFFSETS_FILE), read(partition, RECOVERY_POINTS_FILE));
     }
 
-    /// Whether the checkpoints of a data directory say that one of these partitions has had records.
-    static boolean hasRecords(Path data, Predicate<String> partitions) throws IOException {
-        for (var file : List.of(DURABLE_OFFSETS_FILE, RECOVERY_POINTS_FILE, DORMANT_OFFSETS_FILE)) {
-            if (Files.notExists(data.resolve(file))) continue;
-            for (var line : Files.readAllLines(data.resolve(file), StandardCharsets.ISO_8859_1)) {
-                var entry = ENTRY.matcher(line);
-                if (!entry.lookingAt()) continue;
-                var name = entry.group(1) + "-" + entry.group(2);
-                if (partitions.test(name) && durableEnd(data.resolve(name)) > 0) return true;
+    /// Whether the checkpoints of a data directory say that one of these partitions has had records, or are too
+    /// damaged to tell.
+    static boolean mayHaveRecords(Path data, Predicate<String> partitions) throws IOException {
+        for (var file : List.of(data.resolve(DURABLE_OFFSETS_FILE), data.resolve(RECOVERY_POINTS_FILE))) {
+            if (Files.notExists(file)) continue;
+            try {
+                for (var fields : CheckpointFile.read(file, 3))
+                    if (partitions.test(fields.get(0) + "-" + fields.get(1)) && Long.parseLong(fields.get(2)) > 0)
+                        return true;
+            } catch (CharacterCodingException | IllegalArgumentException _) {
+                return true;
             }
+        }
+        var dormant = data.resolve(DORMANT_OFFSETS_FILE);
+        if (Files.notExists(dormant)) return false;
+        for (var line : Files.readAllLines(dormant, StandardCharsets.ISO_8859_1)) {
+            var entry = ENTRY.matcher(line);
+            if (!entry.lookingAt()) continue;
+            var name = entry.group(1) + "-" + entry.group(2);
+            if (partitions.test(name) && durableEnd(data.resolve(name)) > 0) return true;
         }
         return false;
     }

@@ -88,7 +88,7 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
             var segments = segments(child);
             if (!segments.isEmpty()) found.add(new PartitionDir(child, segments));
         }
-        if (found.isEmpty() && (!isDataDirectory(path) || CheckpointedOffsets.hasRecords(path, _ -> true))) {
+        if (found.isEmpty() && (!isDataDirectory(path) || CheckpointedOffsets.mayHaveRecords(path, _ -> true))) {
             throw CommandException.notFound(
                     "no partitions in " + path, "name a broker's data directory, or a partition directory");
         }
@@ -107,7 +107,7 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
                 Files.isDirectory(path) ? segments(path).isEmpty() : Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
         return PARTITION.matcher(name).matches()
                 && lacksSegments
-                && !CheckpointedOffsets.hasRecords(data, name::equals);
+                && !CheckpointedOffsets.mayHaveRecords(data, name::equals);
     }
 
     private static boolean isDataDirectory(Path path) {
