@@ -245,6 +245,7 @@ class QueueSafetyScenario {
         var created = post(root, 201, "queues", queue);
         assertFalse(root.get("topics/stock").get("config").has("retention.consumers"));
         assertTrue(created.get("warnings").toString().contains("may have read"), created.toString());
+        assertTrue(created.get("warnings").toString().contains("retention.bytes=-1"), created.toString());
         assertEquals(3_600_000, created.at("/settings/ttl_ms").asLong());
 
         post(

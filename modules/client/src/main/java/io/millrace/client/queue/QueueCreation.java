@@ -212,7 +212,7 @@ public final class QueueCreation {
                 "other clients may have read topic %1$s, so it keeps its replicas and its retention: finished jobs"
                         + " stay, and unfinished jobs expire with them; if only the queue needs the records, type:"
                         + " millrace config set retention.consumers=%1$s retention.ms=-1 cleanup.policy=delete"
-                        + " delivery.delay=on --topic %1$s";
+                        + " retention.bytes=-1 delivery.delay=on --topic %1$s";
         return source.config()
                 .change(wanted.settings().topicConfig())
                 .then(new Plan(List.of(), List.of(warning.formatted(wanted.name()))));
