@@ -353,7 +353,7 @@ spec:
           configMap: {name: millrace, optional: true}
       containers:
         - name: millrace
-          image: millrace:0.4.0
+          image: millrace:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/bin/sh, -eu]
           securityContext:
