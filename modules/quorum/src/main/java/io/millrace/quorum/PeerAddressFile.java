@@ -11,18 +11,23 @@ import org.slf4j.LoggerFactory;
 
 /// Stores the addresses of the other nodes, so that this node can reach them after a restart. Writes run on
 /// virtual threads, one after the other, each with the latest text.
-public final class PeerAddressFile {
+public final class PeerAddressFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddressFile.class);
 
     private final Path file;
+    private final PeerAddresses addresses;
     private volatile String latestText = "";
 
     /// Guarded by this object's lock, as is the file.
     private String writtenText = "";
 
-    private PeerAddressFile(Path file) {
+    /// Guarded by this object's lock.
+    private boolean isClosed;
+
+    private PeerAddressFile(Path file, int self, String text) {
         this.file = file;
+        this.addresses = new PeerAddresses(self, text, this::save);
     }
 
     /// Loads the addresses, and stores every later change in the same file.
@@ -30,13 +35,25 @@ public final class PeerAddressFile {
     /// @param file need not exist
     /// @param self this node
     /// @throws IOException when the file exists and cannot be read
-    public static PeerAddresses open(Path file, int self) throws IOException {
+    public static PeerAddressFile open(Path file, int self) throws IOException {
         var text = Files.exists(file) ? Files.readString(file) : "";
         try {
-            return new PeerAddresses(self, text, new PeerAddressFile(file)::save);
+            return new PeerAddressFile(file, self, text);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " has " + e.getMessage(), e);
         }
+    }
+
+    /// The addresses whose changes are stored.
+    public PeerAddresses addresses() {
+        return addresses;
+    }
+
+    /// Writes the last change. Later changes are not stored: another node may own the directory by then.
+    @Override
+    public synchronized void close() {
+        write();
+        isClosed = true;
     }
 
     /// Restores the file from its backup if it is damaged. An address that was corrected by hand stays, however
@@ -66,7 +83,7 @@ public final class PeerAddressFile {
 
     private synchronized void write() {
         var text = latestText;
-        if (text.equals(writtenText)) return;
+        if (isClosed || text.equals(writtenText)) return;
         try {
             new BackedUpFile(file).write(text);
             writtenText = text;

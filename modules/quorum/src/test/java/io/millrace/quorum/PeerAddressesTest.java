@@ -12,14 +12,11 @@ import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,29 +30,29 @@ class PeerAddressesTest {
     void theLastAddressesAreKnownAfterARestart() throws Exception {
         var file = dir.resolve("nodes");
         var first = PeerAddressFile.open(file, 1);
-        first.update(2, new HostPort("10.0.0.2", 9093));
-        first.update(3, new HostPort("::1", 9093));
-        first.update(2, new HostPort("10.0.0.9", 9093));
-        while (!hasBackupWith(file, "10.0.0.9")) LockSupport.parkNanos(1_000_000);
+        first.addresses().update(2, new HostPort("10.0.0.2", 9093));
+        first.addresses().update(3, new HostPort("::1", 9093));
+        first.addresses().update(2, new HostPort("10.0.0.9", 9093));
+        first.close();
 
-        var next = PeerAddressFile.open(file, 1);
+        var next = PeerAddressFile.open(file, 1).addresses();
         assertEquals(Optional.of(new HostPort("10.0.0.9", 9093)), next.addressOf(2));
         assertEquals(Optional.of(new HostPort("::1", 9093)), next.addressOf(3));
         assertEquals(List.of(2, 3), next.others());
     }
 
-    /// The backup is written last, and deleted before each write.
-    private static boolean hasBackupWith(Path file, String host) throws IOException {
-        try {
-            return new String(new BackedUpFile(file).readBackup(), StandardCharsets.UTF_8).contains(host);
-        } catch (NoSuchFileException _) {
-            return false;
-        }
+    @Test
+    void nothingIsWrittenAfterTheFileIsClosed() throws IOException {
+        var file = PeerAddressFile.open(dir.resolve("nodes"), 1);
+        file.close();
+        file.addresses().update(2, new HostPort("10.0.0.2", 9093));
+        file.close();
+        assertTrue(Files.notExists(dir.resolve("nodes")));
     }
 
     @Test
     void noAddressIsKeptForThisNodeOrForNodesWithoutAnId() throws IOException {
-        var known = PeerAddressFile.open(dir.resolve("nodes"), 1);
+        var known = PeerAddressFile.open(dir.resolve("nodes"), 1).addresses();
         known.update(1, new HostPort("10.0.0.1", 9093));
         known.update(-1, new HostPort("10.0.0.7", 9093));
         known.update(4, new HostPort("10.0.0.4", 0));

@@ -51,6 +51,7 @@ final class QuorumNode implements AutoCloseable {
     final Uuid incarnation = Uuid.randomUuid();
     private final EventLoopGroup loops;
     private final Listener listener;
+    private final PeerAddressFile addressFile;
 
     /// @param seed a node of the cluster, whose address this one knows; null for the first node
     QuorumNode(int id, Path dir, ClusterKey key, @Nullable QuorumNode seed, Failover failover) throws IOException {
@@ -59,7 +60,8 @@ final class QuorumNode implements AutoCloseable {
         Files.createDirectories(dir);
         loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);
         int[] port = {0};
-        var addresses = PeerAddressFile.open(dir.resolve("nodes"), id);
+        addressFile = PeerAddressFile.open(dir.resolve("nodes"), id);
+        var addresses = addressFile.addresses();
         if (seed != null) addresses.update(seed.id, seed.address());
         Supplier<PeerIdentity> self =
                 () -> new PeerIdentity(id, "one", new HostPort("127.0.0.1", port[0]), ClusterLevel.NEWEST.number());
@@ -167,6 +169,7 @@ final class QuorumNode implements AutoCloseable {
     void kill() {
         listener.close();
         loops.close();
+        addressFile.close();
         quorum.close();
     }
 
@@ -175,6 +178,7 @@ final class QuorumNode implements AutoCloseable {
         quorum.close();
         listener.close();
         loops.close();
+        addressFile.close();
     }
 
     private static final class NoKafka implements FrameHandler {

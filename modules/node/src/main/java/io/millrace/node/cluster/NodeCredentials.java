@@ -118,6 +118,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
 
     private static boolean hasNoPeers(Path dir, NodeIdentity identity) throws IOException {
         return PeerAddressFile.open(dir.resolve(DataDirSetup.ADDRESS_FILE), identity.nodeId())
+                .addresses()
                 .others()
                 .isEmpty();
     }

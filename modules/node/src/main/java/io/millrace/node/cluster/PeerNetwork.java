@@ -51,18 +51,21 @@ public final class PeerNetwork implements AutoCloseable {
     private final HostPort advertisedAddress;
     private final ClusterConflict conflict;
     private final Listener listener;
+    private final PeerAddressFile addressFile;
 
     private PeerNetwork(
             QuorumContext context,
             String defaultHost,
             HostPort advertisedAddress,
             ClusterConflict conflict,
-            Listener listener) {
+            Listener listener,
+            PeerAddressFile addressFile) {
         this.context = context;
         this.defaultHost = defaultHost;
         this.advertisedAddress = advertisedAddress;
         this.conflict = conflict;
         this.listener = listener;
+        this.addressFile = addressFile;
     }
 
     /// Starts to listen for other nodes.
@@ -79,7 +82,8 @@ public final class PeerNetwork implements AutoCloseable {
         var identity = credentials.identity();
         var dataDir = config.dataDir();
         try {
-            var peerAddresses = PeerAddressFile.open(dataDir.resolve(DataDirSetup.ADDRESS_FILE), identity.nodeId());
+            var addressFile = PeerAddressFile.open(dataDir.resolve(DataDirSetup.ADDRESS_FILE), identity.nodeId());
+            var peerAddresses = addressFile.addresses();
             if (credentials.origin() instanceof Origin.Joined(var member))
                 peerAddresses.update(member.nodeId(), member.clusterAddress());
             ReachabilityCheck.refuseLoopback(config, identity.nodeId(), peerAddresses);
@@ -114,7 +118,7 @@ public final class PeerNetwork implements AutoCloseable {
                     peerAddresses,
                     config.values().get(ServerSettings.SESSION_TIMEOUT));
             var listener = loops.listen(address, PeerAddresses.LISTENER, peerServer);
-            return new PeerNetwork(context, defaultHost, advertisedAddress, conflict, listener);
+            return new PeerNetwork(context, defaultHost, advertisedAddress, conflict, listener, addressFile);
         } catch (IOException e) {
             throw new StartupException("cannot listen for other nodes on %s: %s".formatted(address, e.getMessage()), e);
         }
@@ -212,5 +216,6 @@ public final class PeerNetwork implements AutoCloseable {
     @Override
     public void close() {
         listener.close();
+        addressFile.close();
     }
 }

@@ -59,7 +59,8 @@ final class Survivors implements AutoCloseable {
                     dataDir.toAbsolutePath().normalize() + " is not the data directory of a node",
                     "run this on the machine of a node that has survived, and name its data directory: --data DIR");
         int self = identity.get().nodeId();
-        var addresses = PeerAddressFile.open(dataDir.resolve(DataDirSetup.ADDRESS_FILE), self);
+        var addresses = PeerAddressFile.open(dataDir.resolve(DataDirSetup.ADDRESS_FILE), self)
+                .addresses();
         var survivors =
                 new Survivors(identity.get(), EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE));
         var factory =
