@@ -42,8 +42,10 @@
     <module>testing/fuzz</module>
     <module>dist</module>
     <module>testkit</module>
-    <module>testing/acceptance</module>
     <module>testing/system-tests/faults</module>
+    <module>testing/unit</module>
+    <module>testing/simulations</module>
+    <module>testing/acceptance</module>
   </modules>
 
   <properties>
@@ -91,6 +93,13 @@
     <cases.step>5</cases.step>
     <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <!-- Whether a module leaves its tests to testing/unit or testing/simulations: see the profile whole-build. -->
+    <tests.deferred>false</tests.deferred>
+    <!-- For JVMs that only compute, and run beside tests that must answer in time. -->
+    <tests.priority></tests.priority>
+    <low.priority>
+      -XX:-PrintWarnings -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=8 -XX:VMThreadPriority=8 -XX:CompilerThreadPriority=4
+    </low.priority>
     <!-- Huge pages save a quarter of the time on a virtual machine. Only Linux knows the option. -->
     <argLine>-XX:+UseSerialGC -Xms400m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -189,6 +198,7 @@
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -238,13 +248,29 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g</argLine>
+          <skipTests>${tests.deferred}</skipTests>
+          <argLine>-Xmx1g @{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:ReservedCodeCacheSize=240m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <seeds.percent>${seeds.percent}</seeds.percent>
             <cases.step>${cases.step}</cases.step>
           </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-jar</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <excludes><exclude>*.properties</exclude></excludes>
+              <archive><compress>false</compress></archive>
+              <!-- Also a build without tests must find the artifact. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- mvn spotless:apply, with Maven itself on JDK 25. The module lint checks the format. -->
@@ -269,12 +295,19 @@
 
   <profiles>
     <profile>
+      <!-- A build in this directory without -pl compiles all modules first, and then runs their tests together. -->
+      <id>whole-build</id>
+      <activation><file><exists>${user.dir}/testing/unit/pom.xml</exists></file></activation>
+      <properties><tests.deferred>${session.request.selectedProjects.empty}</tests.deferred></properties>
+    </profile>
+    <profile>
       <!-- Adds linter, null checks and format, and the scenarios with other clients and the browser. -->
       <id>full</id>
       <properties>
         <tests.tier>full</tests.tier>
         <excludedGroups>nightly</excludedGroups>
         <seeds.percent>30</seeds.percent>
+        <tests.priority>${low.priority}</tests.priority>
         <cases.step>1</cases.step>
       </properties>
       <modules><module>testing/lint</module></modules>
@@ -286,6 +319,7 @@
         <tests.tier>nightly</tests.tier>
         <excludedGroups></excludedGroups>
         <seeds.percent>300</seeds.percent>
+        <tests.priority>${low.priority}</tests.priority>
         <cases.step>1</cases.step>
         <tests.jit></tests.jit>
       </properties>

@@ -12,6 +12,7 @@
   <description>The distribution: bin/, lib/, docs/ and examples/. Holds the tests of the launcher and of the module structure.</description>
 
   <properties>
+    <tests.deferred>false</tests.deferred>
     <maven.build.timestamp.format>yyyy-MM-dd HH:mm:ss.SSS Z</maven.build.timestamp.format>
     <unpacked>${project.build.directory}/millrace</unpacked>
   </properties>
@@ -33,6 +34,7 @@
         <exclusion><groupId>org.apache.commons</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -93,17 +95,6 @@
               </target>
             </configuration>
           </execution>
-          <execution>
-            <!-- For the hundreds of nodes and commands that the scenarios start. The archive has no caches. -->
-            <id>start-up-caches</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target>
-                <exec executable="${unpacked}/bin/millrace" osfamily="unix" failonerror="true"><arg value="prepare"/></exec>
-              </target>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -127,6 +118,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <includes><include>**/*Scenario.java</include></includes>
+          <argLine>${tests.jit}</argLine>
           <systemPropertyVariables>
             <dist.tarball>${project.build.directory}/millrace-${project.version}.tar.gz</dist.tarball>
             <dist.version>${project.version}</dist.version>

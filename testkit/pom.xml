@@ -11,6 +11,7 @@
   <artifactId>millrace-test</artifactId>
   <description>Starts Millrace for the tests of applications: a builder, and an extension for JUnit.</description>
   <properties>
+    <tests.deferred>false</tests.deferred>
     <!-- Only the nodes need Java 25. -->
     <maven.compiler.release>17</maven.compiler.release>
     <distribution>${project.build.outputDirectory}/io/millrace/test/distribution.zip</distribution>

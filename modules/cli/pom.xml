@@ -39,19 +39,6 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <!-- The scenario in the tests runs against any broker; acceptance runs it against ours. -->
-          <execution>
-            <id>scenario</id>
-            <goals><goal>test-jar</goal></goals>
-            <!-- Also a build without tests must find the artifact. -->
-            <configuration><skip>false</skip></configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -24,19 +24,4 @@
     </dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>4.0.2</version><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- Seeds, for the randomised tests of other modules. -->
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals><goal>test-jar</goal></goals>
-            <!-- Also a build without tests must find the artifact. -->
-            <configuration><skip>false</skip></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

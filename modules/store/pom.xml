@@ -25,19 +25,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals><goal>test-jar</goal></goals>
-            <configuration>
-              <excludes><exclude>tinylog.properties</exclude></excludes>
-              <!-- Also a build without tests must find the artifact. -->
-              <skip>false</skip>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- The S3 server of the quick tier runs in a process of its own, with its own libraries. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -13,6 +13,7 @@
   <description>Tests of real Kafka clients against a real broker process.</description>
 
   <properties>
+    <tests.deferred>false</tests.deferred>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <!-- The broker under test: millrace, or kafka to check the scenarios themselves against Apache Kafka. -->
@@ -20,6 +21,8 @@
     <!-- Directory with the jars of Apache Kafka's broker, needed only for the peer kafka. -->
     <acceptance.kafka.lib></acceptance.kafka.lib>
     <acceptance.millrace>${project.basedir}/../../dist/target/millrace/bin/millrace</acceptance.millrace>
+    <!-- For the nodes of scenarios, which run for seconds. The nightly tier starts them as users do. -->
+    <tests.node.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote</tests.node.options>
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <!-- When the jars of other Java clients are fetched: never for the quick tier. -->
     <other.clients.phase>none</other.clients.phase>
@@ -27,6 +30,12 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <!-- Only for the build order: the unit tests keep all cores busy. -->
+      <groupId>io.millrace</groupId><artifactId>unit</artifactId><version>${project.version}</version>
+      <type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <!-- Only for the build order: adds nothing to the class path. -->
       <groupId>io.millrace</groupId><artifactId>dist</artifactId><version>${project.version}</version>
@@ -59,6 +68,7 @@
     </dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>slf4j-tinylog</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>tinylog-impl</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -394,10 +404,29 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For the hundreds of nodes and commands that the scenarios start. -->
+            <id>start-up-caches</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="${acceptance.millrace}" osfamily="unix" failonerror="true">
+                  <arg value="prepare"/>
+                  <env key="MILLRACE_JVM_OPTS" value="${tests.node.options}"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <includes><include>**/*Scenario.java</include></includes>
-          <argLine>@{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m</argLine>
+          <argLine>@{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1500m -Xmn300m -XX:ReservedCodeCacheSize=240m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <acceptance.peer>${acceptance.peer}</acceptance.peer>
@@ -405,7 +434,7 @@
             <acceptance.millrace>${acceptance.millrace}</acceptance.millrace>
             <acceptance.target>${project.build.directory}</acceptance.target>
             <tests.tier>${tests.tier}</tests.tier>
-            <tests.jit>${tests.jit}</tests.jit>
+            <tests.node.options>${tests.node.options}</tests.node.options>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -424,6 +453,7 @@
       <properties>
         <other.clients.phase>pre-integration-test</other.clients.phase>
         <nightly.jars.phase>pre-integration-test</nightly.jars.phase>
+        <tests.node.options></tests.node.options>
       </properties>
     </profile>
   </profiles>

@@ -12,12 +12,14 @@
   <artifactId>fuzz</artifactId>
   <description>Fuzzes the parsers that run before a login or on users' text, with Jazzer.</description>
   <properties>
+    <tests.deferred>false</tests.deferred>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

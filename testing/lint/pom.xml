@@ -12,6 +12,7 @@
   <artifactId>lint</artifactId>
   <description>Checks the sources of all modules with Error Prone, NullAway and the formatter.</description>
   <properties>
+    <tests.deferred>false</tests.deferred>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <argLine>
@@ -76,7 +77,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{argLine}</argLine>
+          <argLine>@{argLine} ${tests.priority}</argLine>
           <!-- The class path is also that of the compiler, which needs it as a list of jars. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
         </configuration>

@@ -46,8 +46,8 @@ class Voter extends BenchNode {
         super(id, startLoops());
         others.forEach(other -> addresses.update(other.id, other.address()));
         var storage = new RatisStorage(dir.resolve("node-" + id), CLUSTER_ID, id);
-        var context = new QuorumContext(id, CLUSTER_ID, others.isEmpty(), storage, channels, server, addresses,
-                Quorum.MIN_SESSION_TIMEOUT);
+        var context = new QuorumContext(
+                id, CLUSTER_ID, others.isEmpty(), storage, channels, server, addresses, Quorum.MIN_SESSION_TIMEOUT);
         quorum = Quorum.join(
                 context, new Controller(new KafkaConfigSchema()), loops.control(), CLOCK, Duration.ofMinutes(1));
         quorum.peers().watchLoops(loops.all());

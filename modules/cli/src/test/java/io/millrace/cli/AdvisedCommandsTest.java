@@ -48,7 +48,7 @@ class AdvisedCommandsTest {
 
     private static List<String> namedCommands() throws IOException {
         var commands = new ArrayList<String>();
-        try (var modules = Files.list(Path.of(".."))) {
+        try (var modules = Files.list(Path.of("../../modules"))) {
             for (var main : modules.map(module -> module.resolve("src/main"))
                     .filter(Files::exists)
                     .toList()) {

@@ -41,9 +41,15 @@ class GradualDeletionTest {
     /// The bytes of deleted files that were not freed yet, during each pause.
     private final List<Long> heldInPauses = new ArrayList<>();
 
+    /// Measuring lists all descriptors of the process, which is too slow for thousands of pauses.
+    private boolean isMeasuring = true;
+
     private final GradualDeletion deletion = new GradualDeletion(
             thread::add,
-            _ -> heldInPauses.add(heldFiles().stream().mapToLong(File::length).sum()));
+            _ -> heldInPauses.add(
+                    this.isMeasuring
+                            ? heldFiles().stream().mapToLong(File::length).sum()
+                            : 0));
 
     @BeforeEach
     void needsLeases() throws IOException {
@@ -65,10 +71,12 @@ class GradualDeletionTest {
     @Test
     void aLargeBacklogIsFreedInLargerSteps() throws IOException {
         long bytes = 3 * STEP * MAX_BACKLOG_STEPS;
+        isMeasuring = false;
         deletion.delete(file("huge", bytes));
         runThread();
         assertEquals(MAX_BACKLOG_STEPS, heldInPauses.size());
 
+        isMeasuring = true;
         heldInPauses.clear();
         deletion.delete(file("next", 2 * STEP));
         runThread();

@@ -23,7 +23,7 @@ import tools.jackson.databind.ObjectMapper;
 /// Compares `openapi.json` with the code. The acceptance tests compare it with the responses of a node.
 class ApiDescriptionTest {
 
-    private static final Path SOURCES = Path.of("src/main/java/io/millrace/http/rest");
+    private static final Path SOURCES = Path.of("../../modules/http/src/main/java/io/millrace/http/rest");
 
     /// A call that writes a field with a fixed name.
     private static final Pattern FIELD = Pattern.compile(

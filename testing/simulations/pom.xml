@@ -1,0 +1,51 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.millrace</groupId>
+    <artifactId>millrace</artifactId>
+    <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>simulations</artifactId>
+  <description>Runs the tests of sim, so that the modules that depend on sim need not wait for them.</description>
+  <properties>
+    <!-- There is no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+    <tests.deferred>false</tests.deferred>
+    <argLine>-XX:+UseSerialGC -Xms2g -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.priority}</argLine>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>sim</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>sim</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+  </dependencies>
+  <build>
+    <testResources>
+      <testResource><directory>../sim/src/test/resources</directory><includes><include>*.properties</include></includes></testResource>
+    </testResources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <dependenciesToScan><dependency>io.millrace:sim:test-jar</dependency></dependenciesToScan>
+          <systemPropertyVariables>
+            <slf4j.provider>io.millrace.sim.cluster.SimulationLogProvider</slf4j.provider>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <!-- With so many seeds, optimising the code saves more than it takes. -->
+    <profile><id>full</id><properties><tests.jit></tests.jit></properties></profile>
+  </profiles>
+</project>
