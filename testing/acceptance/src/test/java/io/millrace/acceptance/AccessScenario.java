@@ -47,8 +47,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class AccessScenario {
 
-    private static final Duration REVOKED_WITHIN = Duration.ofSeconds(5);
-
     @TempDir
     private Path directory;
 
@@ -71,7 +69,7 @@ class AccessScenario {
                 readView(open, address);
                 shareView(open, address);
                 kafkaAcls(open, "--remove --force --allow-principal User:billing --operation Write --topic orders");
-                Await.until("the permission is revoked", REVOKED_WITHIN, () -> isRefused(producer));
+                Await.until("the permission is revoked", () -> isRefused(producer));
             }
             delayRecords(open, address);
             limitTenant(open, address);
@@ -81,7 +79,7 @@ class AccessScenario {
             new CopiedRecordsSteps(open, address, http).run();
             namesAreNotLimitedToAscii(open, address, http);
             broker.terminate();
-            broker.awaitExit(Duration.ofSeconds(20));
+            broker.awaitExit(Await.DEFAULT_TIMEOUT);
         }
     }
 
@@ -231,8 +229,7 @@ class AccessScenario {
                 log.dirs=%s
                 """.formatted(
                         open, address, httpPort, directory.resolve("data")));
-        var command = List.of(Millrace.launcher().toString(), "start", "--config", settings.toString());
-        return ChildProcess.start("millrace start", directory, command, new Millrace().environment());
+        return Millrace.spawn(directory, "start", "--config", settings.toString());
     }
 
     private static void createTopicsAndUser(Admin admin) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// in the DNS. A proxy stands for the name.
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
+@Weight(2)
 class AddressSwitchScenario {
 
     private static final String PROGRAM = "switched_client.py";

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Starts Apache Kafka: as the source of a link, or instead of Millrace, to check that the scenarios expect what
 /// Kafka does. One node is broker and controller.
@@ -68,6 +71,22 @@ record ApacheKafka(Path lib, List<String> jvmOptions) implements BrokerKind {
         return Map.of();
     }
 
+    @Override
+    public void awaitReady(BrokerSetup setup, ChildProcess process) {
+        process.awaitLines("a ready broker", _ -> isReady(setup));
+    }
+
+    /// Whether it responds to requests and its metadata contains a broker and the controller.
+    private static boolean isReady(BrokerSetup setup) {
+        try (var rpc = RawConnection.connect(setup.port(), Duration.ofSeconds(5))) {
+            var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+            MetadataResponseData response = rpc.call(ApiKeys.METADATA, 9, request);
+            return !response.brokers().isEmpty() && response.controllerId() >= 0;
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
     private static String settingsFile(BrokerSetup setup) {
         return setup.home().resolve("server.properties").toString();
     }
@@ -77,11 +96,9 @@ record ApacheKafka(Path lib, List<String> jvmOptions) implements BrokerKind {
             throw new IllegalStateException(
                     "acceptance.peer=kafka needs -Dacceptance.kafka.lib=<directory of its jars>");
         }
-        var command = new ArrayList<>(List.of(JavaHome.java()));
+        var command = JavaHome.quickJava();
         command.addAll(flags);
         command.addAll(jvmOptions);
-        command.add("-XX:+UseSerialGC");
-        command.add("-XX:TieredStopAtLevel=1");
         command.add("-Dlog4j2.configurationFile=" + setup.home().resolve("log4j2.properties"));
         command.addAll(List.of("-cp", lib + "/*"));
         return command;

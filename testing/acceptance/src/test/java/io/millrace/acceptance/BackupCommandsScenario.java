@@ -14,7 +14,6 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,13 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Flushes and restores with the default times, so that nothing reaches the store by itself.
 @MillraceOnly("Kafka has no backups")
-@Tag("nightly")
+@Tag("full")
+@Weight(3)
 class BackupCommandsScenario {
 
     private static final String TOKEN = "ab".repeat(32);
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private final List<StoreNode> nodes = new ArrayList<>();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
     private final Map<String, String> settings = new HashMap<>(Map.of("object.store.backup.retention.ms", "600000"));
     private final Path folder;
     private final String url;
@@ -60,19 +60,19 @@ class BackupCommandsScenario {
 
     @AfterEach
     void stopAll() {
-        nodes.forEach(StoreNode::close);
+        nodes.forEach(BrokerProcess::close);
     }
 
-    private StoreNode start(String... options) {
-        nodes.add(new StoreNode(settings, options));
+    private BrokerProcess start(String... options) {
+        nodes.add(BrokerProcess.launchSecured(settings, options));
         return nodes.getLast();
     }
 
-    private StoreNode startCluster(int size) {
+    private BrokerProcess startCluster(int size) {
         var first =
                 start("--object-store", url, "--token", TOKEN, "--new-cluster").awaitReady();
         for (int i = 1; i < size; i++) start("--object-store", url, "--token", TOKEN, "--join", first.clusterAddress());
-        nodes.forEach(StoreNode::awaitReady);
+        nodes.forEach(BrokerProcess::awaitReady);
         try (var admin = first.admin()) {
             Await.until(
                     "all voters",
@@ -86,23 +86,23 @@ class BackupCommandsScenario {
         return first;
     }
 
-    private static String cli(StoreNode node, int exitCode, String command) {
+    private static String cli(BrokerProcess node, int exitCode, String command) {
         var run =
                 CliRun.at(node.bootstrap(), new byte[0], command.split(" ", -1)).exits(exitCode);
         return exitCode == 0 ? run.out() : run.out() + run.err();
     }
 
     /// @return the time of the backup, for `--at`
-    private static String flush(StoreNode node) throws IOException {
+    private static String flush(BrokerProcess node) throws IOException {
         return "@"
                 + new ObjectMapper()
                         .readTree(cli(node, 0, "storage flush --json"))
                         .at("/backupMs");
     }
 
-    private static void stop(List<StoreNode> stopping) {
+    private static void stop(List<BrokerProcess> stopping) {
         stopping.forEach(node -> node.process().terminate());
-        stopping.forEach(node -> node.process().awaitExit(Duration.ofSeconds(25)));
+        stopping.forEach(node -> node.process().awaitExit(Await.DEFAULT_TIMEOUT));
     }
 
     private String owner() throws IOException {
@@ -156,6 +156,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void nodesThatStopInTurnFlushWhileTheyHaveAQuorum() throws Exception {
         var node = startCluster(3);
         try (var admin = node.admin()) {
@@ -178,6 +179,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void aRestoreToAnEarlierTimeLeavesTheLaterRecordsToBeAdopted() throws Exception {
         var old = startCluster(1);
         var early = flush(old);
@@ -186,7 +188,7 @@ class BackupCommandsScenario {
         var oldOwner = owner();
         assertHas(oldOwner + " (owner)", launch("storage", "backups", "--object-store", url));
 
-        StoreNode restored;
+        BrokerProcess restored;
         try (var taken = new ServerSocket()) {
             restored = start("--restore-from", url, "--take-over", oldOwner, "--at", early);
             var plan = restored.dataDir().resolve("restore.planned");
@@ -197,7 +199,7 @@ class BackupCommandsScenario {
             assertEquals(1, restored.process().awaitExit(Await.DEFAULT_TIMEOUT));
         }
         assertEquals(oldOwner, owner());
-        restored.restart();
+        restored.killAndRestart();
         cli(restored.awaitReady(), 0, "produce orders x y");
         flush(restored);
 
@@ -210,6 +212,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void anInterruptedRestoreOfATopicHasNoLeadersAndIsContinued() throws Exception {
         var node = startCluster(1);
         try (var producer = node.producer(Map.of("transactional.id", "open"))) {
@@ -223,7 +226,7 @@ class BackupCommandsScenario {
         var obstacle = blockNotes();
 
         assertHas("Repeat the restore", cli(node, 1, "topic restore orders --as copy --at -0s"));
-        node.restart();
+        node.killAndRestart();
         try (var admin = node.awaitReady().admin()) {
             var topic = TestTopics.getValue(
                     get(admin.describeTopics(List.of("copy")).allTopicNames()), "copy");
@@ -239,6 +242,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void theSourceOfAnUnfinishedRestoreIsNotDeleted() throws Exception {
         settings.clear();
         settings.putAll(Map.of("object.store.max.loss.ms", "2000", "object.store.delete.delay.ms", "500"));
@@ -263,6 +267,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void aFlushKeepsTheTransactionsBeforeItWhileOthersAreCommitted() throws Exception {
         var node = startCluster(1);
         var committed = new AtomicInteger();
@@ -298,11 +303,12 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void aClusterFromASnapshotAdoptsTopicsAndUploadsThatItNeverKnew(@TempDir Path snapshot) throws Exception {
         var node = startCluster(1);
         stop(nodes);
         copy(node.dataDir(), snapshot.resolve("data"));
-        node.restart();
+        node.killAndRestart();
         cli(node.awaitReady(), 0, "topic create later --partitions 1");
         cli(node, 0, "produce later x");
         int lostId = register(node, "long");
@@ -314,7 +320,7 @@ class BackupCommandsScenario {
         stop(nodes);
         copy(snapshot.resolve("backups"), folder.resolve("backups"));
         copy(snapshot.resolve("data"), node.dataDir());
-        node.restart();
+        node.killAndRestart();
 
         assertHas("is newer than this cluster", cli(node.awaitReady(), 1, "storage flush"));
         assertHas("lacks 1 of the schemas", cli(node, 0, "topic restore later --as adopted --json"));
@@ -328,6 +334,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void unadoptedRecordsComeWithTheStartAndTheDelayedRecordsOfTheirHistory() throws Exception {
         var old = startCluster(1);
         var early = flush(old);
@@ -348,6 +355,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void theFolderOfATopicNeedsTheRightsOfItsName() throws Exception {
         settings.put("super.users", "User:admin");
         settings.put("allow.everyone.if.no.acl.found", "true");
@@ -372,6 +380,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void aRestoredTopicHasTheUploadsUntilItsTimeAndKeepsWhatABusyGroupNeeds() throws Exception {
         settings.putAll(Map.of("object.store.max.loss.ms", "2000", "object.store.backup.retention.ms", "86400000"));
         var node = startCluster(1);
@@ -399,7 +408,7 @@ class BackupCommandsScenario {
         assertHas("as it is now", cli(node, 0, "topic restore orders --as copy --json"));
     }
 
-    private static void awaitManyBackups(StoreNode node) {
+    private static void awaitManyBackups(BrokerProcess node) {
         var seen = new HashSet<String>();
         Await.until("many later backups", () -> {
             seen.add(cli(node, 0, "storage backups --json"));
@@ -408,6 +417,7 @@ class BackupCommandsScenario {
     }
 
     @Test
+    @Tag("nightly")
     void aFlushFailsIfItsBackupNamesMissingObjects() throws Exception {
         var node = startCluster(1);
         flush(node);
@@ -416,7 +426,7 @@ class BackupCommandsScenario {
         assertHas("objects of orders-0 are missing", cli(node, 1, "storage flush"));
     }
 
-    private static String prefixOf(StoreNode node, String topic) {
+    private static String prefixOf(BrokerProcess node, String topic) {
         try (var admin = node.admin()) {
             var id = TestTopics.getValue(
                             get(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
@@ -425,7 +435,7 @@ class BackupCommandsScenario {
         }
     }
 
-    private static int register(StoreNode node, String type) throws IOException {
+    private static int register(BrokerProcess node, String type) throws IOException {
         return SchemaRequests.id(
                 SchemaRequests.register(node.httpUri("/subjects/" + type + "/versions"), '"' + type + '"'));
     }

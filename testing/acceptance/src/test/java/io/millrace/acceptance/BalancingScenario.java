@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// An operator who has turned balancing off changes the copies of a topic, balances once, and replaces a node.
 @MillraceOnly("Kafka has none of these commands")
 @Tag("full")
+@Weight(3)
 class BalancingScenario {
 
     private static final String TOPIC = "orders";
@@ -26,7 +27,7 @@ class BalancingScenario {
 
     @Test
     void replicasMoveByCommands() {
-        try (var cluster = DevCluster.start(3);
+        try (var cluster = Cluster.startWithoutFailover(3);
                 var admin = TestTopics.admin(cluster.bootstrap())) {
             cluster.run("cluster", "balance", "--off");
             cluster.run("topic", "create", TOPIC, "--partitions", "" + PARTITIONS, "--replicas", "2");
@@ -42,7 +43,7 @@ class BalancingScenario {
         }
     }
 
-    private static void kafkasToolElectsPreferredLeaders(DevCluster cluster, Admin admin) {
+    private static void kafkasToolElectsPreferredLeaders(Cluster cluster, Admin admin) {
         cluster.run("node", "drain", "2");
         Await.until("other leaders than the preferred ones", () -> !arePreferredLeading(admin));
         // unlike `node drain --undo`, this elects no leaders
@@ -55,7 +56,7 @@ class BalancingScenario {
         Await.until("the preferred leaders", ELECTION_TIMEOUT, () -> arePreferredLeading(admin));
     }
 
-    private static void aNewNodeGetsItsShareOnRequest(DevCluster cluster, Admin admin) {
+    private static void aNewNodeGetsItsShareOnRequest(Cluster cluster, Admin admin) {
         cluster.join();
         var plan = output(cluster, "cluster", "balance");
         assertTrue(plan.contains("balancing  off") && plan.contains("replicas, node 4 has 0"), plan);
@@ -68,7 +69,7 @@ class BalancingScenario {
         assertTrue(afterwards.contains("the cluster is balanced"), afterwards);
     }
 
-    private static void anInterruptedReplacementIsCompleted(DevCluster cluster, Admin admin) {
+    private static void anInterruptedReplacementIsCompleted(Cluster cluster, Admin admin) {
         cluster.join();
         var replaced = partitionsOn(admin, 2);
         assertFalse(replaced.isEmpty());
@@ -84,7 +85,7 @@ class BalancingScenario {
         assertEquals(replaced, partitionsOn(admin, 5));
     }
 
-    private static String output(DevCluster cluster, String... arguments) {
+    private static String output(Cluster cluster, String... arguments) {
         return String.join("\n", Millrace.run(cluster.bootstrap(), arguments));
     }
 

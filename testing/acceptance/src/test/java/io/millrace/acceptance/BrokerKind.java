@@ -23,4 +23,7 @@ sealed interface BrokerKind permits Millrace, ApacheKafka {
     List<String> command(BrokerSetup setup);
 
     Map<String, String> environment();
+
+    /// Waits until the broker serves requests. Fails if its process ends.
+    void awaitReady(BrokerSetup setup, ChildProcess process);
 }

@@ -5,39 +5,33 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Runs one broker in a process with its own temporary directory. It can be killed and restarted on the same data.
 /// [#close] kills the process and deletes the directory.
 final class BrokerProcess implements AutoCloseable {
 
-    /// The settings of every broker, with names that Millrace and Kafka share. Tests add their own.
-    static final Map<String, String> DEFAULT_SETTINGS = Map.of(
-            "auto.create.topics.enable", "false",
-            "group.initial.rebalance.delay.ms", "0",
-            "offsets.topic.num.partitions", "4");
-
-    private final BrokerKind kind;
     private final BrokerSetup setup;
     private final List<String> options;
+    private BrokerKind kind;
     private ChildProcess child;
 
-    /// @param options for the end of the command
-    private BrokerProcess(BrokerKind kind, BrokerSetup setup, String... options) {
-        this.options = List.of(options);
+    /// Starts the process, and does not wait for it.
+    ///
+    /// @param options      for the end of the command, at every start
+    /// @param firstOptions only for this start
+    private BrokerProcess(BrokerKind kind, BrokerSetup setup, List<String> options, String... firstOptions) {
+        this.options = options;
         this.kind = kind;
         this.setup = setup;
         kind.prepare(setup);
-        child = spawn();
-        awaitReady();
+        child = spawn(firstOptions);
     }
 
     /// Starts a broker with an empty data directory, and returns when it serves requests.
@@ -50,49 +44,85 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     static BrokerProcess start(BrokerKind kind, Map<String, String> settings, BrokerSetup.Detour detour) {
-        var setup = setup(settings, detour);
-        try {
-            return new BrokerProcess(kind, setup);
-        } catch (RuntimeException | Error e) {
-            TempDirectories.delete(setup.home());
-            throw e;
-        }
+        return new BrokerProcess(kind, BrokerSetup.temporary(settings, detour), List.of()).awaitReady();
+    }
+
+    /// Starts Millrace with [BrokerSetup#ACCESS_CONTROL], and does not wait for it.
+    static BrokerProcess launchSecured(Map<String, String> settings, String... options) {
+        var all = new HashMap<>(BrokerSetup.ACCESS_CONTROL);
+        all.put("auto.create.topics.enable", "true");
+        all.put("offsets.topic.num.partitions", "2");
+        all.put("share.coordinator.state.topic.num.partitions", "2");
+        all.put("transaction.state.log.num.partitions", "1");
+        all.putAll(settings);
+        int logins = Ports.free();
+        return launch(
+                new Millrace(), BrokerSetup.temporary(all, new BrokerSetup.Detour(logins, logins)), List.of(options));
+    }
+
+    /// Starts Millrace with a listener for other nodes, and does not wait for it.
+    static BrokerProcess launch(Millrace release, BrokerSetup setup, List<String> options, String... firstOptions) {
+        var all = new ArrayList<>(List.of("--cluster", setup.clusterAddress()));
+        all.addAll(options);
+        return new BrokerProcess(release, setup, all, firstOptions);
     }
 
     /// Starts Millrace with an existing data directory, which `archive` contains as `data`.
     static BrokerProcess startWithData(Path archive, Map<String, String> settings) {
-        var setup = setup(settings, BrokerSetup.Detour.NONE);
+        var setup = BrokerSetup.temporary(settings, BrokerSetup.Detour.NONE);
         try (var tar = ChildProcess.start("tar", setup.home(), List.of("tar", "xzf", archive.toString()))) {
             tar.awaitSuccess();
         }
-        return new BrokerProcess(new Millrace(), setup);
+        return new BrokerProcess(new Millrace(), setup, List.of()).awaitReady();
     }
 
     /// Starts another node of Millrace with the same settings, in the cluster of this node.
-    BrokerProcess join() throws IOException {
+    BrokerProcess join() {
         return join(BrokerSetup.Detour.NONE);
     }
 
-    BrokerProcess join(BrokerSetup.Detour detour) throws IOException {
-        var invitation = new ObjectMapper()
-                .readTree(String.join(
-                        "", Millrace.run(bootstrap(), "cluster", "invite", "--json", "--data", "" + dataDir())));
-        return new BrokerProcess(
-                new Millrace(),
-                setup(setup.settings(), detour),
-                "--cluster",
-                "127.0.0.1:" + Ports.free(),
-                "--join",
-                invitation.required("join").asText(),
-                "--token",
-                invitation.required("token").asText());
+    BrokerProcess join(BrokerSetup.Detour detour) {
+        return launch(new Millrace(), BrokerSetup.temporary(setup.settings(), detour), invitation())
+                .awaitReady();
     }
 
-    /// A new temporary directory and free ports for a broker.
-    static BrokerSetup setup(Map<String, String> settings, BrokerSetup.Detour detour) {
-        var all = new HashMap<>(DEFAULT_SETTINGS);
-        all.putAll(settings);
-        return new BrokerSetup(TempDirectories.createTemporary("broker"), Ports.free(), Ports.free(), detour, all);
+    /// The options with which a new node joins the cluster of this node.
+    List<String> invitation() {
+        var printed = String.join("", run("cluster", "invite", "--json", "--data", "" + dataDir()));
+        try {
+            var json = new ObjectMapper().readTree(printed);
+            return List.of(
+                    "--join",
+                    json.required("join").asText(),
+                    "--token",
+                    json.required("token").asText());
+        } catch (IOException e) {
+            throw new AssertionError(printed, e);
+        }
+    }
+
+    /// Runs a command, which must succeed, and returns the lines of its output.
+    List<String> run(String... arguments) {
+        return Millrace.run(bootstrap(), arguments);
+    }
+
+    Admin admin() {
+        return TestTopics.admin(bootstrap());
+    }
+
+    KafkaProducer<String, String> producer(Map<String, Object> settings) {
+        var all = new HashMap<>(settings);
+        all.put("bootstrap.servers", bootstrap());
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
+    /// The committed values of a topic.
+    List<String> values(String topic) {
+        return TestTopics.values(bootstrap(), topic);
+    }
+
+    String clusterAddress() {
+        return setup.clusterAddress();
     }
 
     String bootstrap() {
@@ -142,6 +172,12 @@ final class BrokerProcess implements AutoCloseable {
         awaitReady();
     }
 
+    /// Starts a stopped node of an earlier release with this build.
+    void upgrade() {
+        kind = new Millrace();
+        restart();
+    }
+
     /// Kills the broker, and starts it again with these settings changed.
     void restartWith(Map<String, String> changed) {
         kill9();
@@ -154,20 +190,42 @@ final class BrokerProcess implements AutoCloseable {
         child.awaitLines(text, _ -> child.errorLines().stream().anyMatch(line -> line.contains(text)));
     }
 
-    /// Starts the broker again without waiting until it is ready.
-    void restartWithoutWaiting() {
-        if (child.isAlive()) throw new IllegalStateException("the broker is still running");
-        child = spawn();
+    /// What the broker has logged since its last start.
+    List<String> log() {
+        return child.errorLines();
     }
 
-    void awaitReady() {
-        Await.value("a ready broker", Await.DEFAULT_TIMEOUT, () -> {
-            if (!child.isAlive()) {
-                child.awaitExit(Await.DEFAULT_TIMEOUT);
-                throw new AssertionError("the broker ended\n" + child.transcript());
-            }
-            return isReady() ? Optional.of(true) : Optional.empty();
-        });
+    /// Starts the broker again without waiting until it is ready.
+    ///
+    /// @param options only for this start
+    void restartWithoutWaiting(String... options) {
+        if (child.isAlive()) throw new IllegalStateException("the broker is still running");
+        child = spawn(options);
+    }
+
+    /// Kills the broker, and starts it again without waiting until it is ready.
+    void killAndRestart(String... options) {
+        kill9();
+        restartWithoutWaiting(options);
+    }
+
+    BrokerProcess awaitReady() {
+        kind.awaitReady(setup, child);
+        return this;
+    }
+
+    /// Sends a signal, such as STOP.
+    void signal(String name) {
+        var command = List.of("sh", "-c", "kill -" + name + " " + child.pid());
+        try (var kill = ChildProcess.start("kill", setup.home(), command)) {
+            kill.awaitSuccess();
+        }
+    }
+
+    /// Replaces the data directory of the stopped broker.
+    void restore(Path snapshot) {
+        TempDirectories.delete(dataDir());
+        TempDirectories.copy(snapshot, dataDir());
     }
 
     /// Resident set size in bytes.
@@ -191,20 +249,10 @@ final class BrokerProcess implements AutoCloseable {
         TempDirectories.delete(setup.home());
     }
 
-    private ChildProcess spawn() {
+    private ChildProcess spawn(String... moreOptions) {
         var command = new ArrayList<>(kind.command(setup));
         command.addAll(options);
+        command.addAll(List.of(moreOptions));
         return ChildProcess.start("broker " + setup.port(), setup.home(), command, kind.environment());
-    }
-
-    /// Whether it responds to requests and its metadata contains a broker and the controller.
-    private boolean isReady() {
-        try (var rpc = RawConnection.connect(setup.port(), Duration.ofSeconds(5))) {
-            var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
-            MetadataResponseData response = rpc.call(ApiKeys.METADATA, 9, request);
-            return !response.brokers().isEmpty() && response.controllerId() >= 0;
-        } catch (IOException notYet) {
-            return false;
-        }
     }
 }

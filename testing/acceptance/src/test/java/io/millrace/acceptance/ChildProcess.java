@@ -23,7 +23,7 @@ final class ChildProcess implements AutoCloseable {
     private final Lines stdout;
     private final Lines stderr;
 
-    private ChildProcess(String name, Process process) {
+    ChildProcess(String name, Process process) {
         this.name = name;
         this.process = process;
         this.stdout = new Lines(process.getInputStream());
@@ -41,7 +41,7 @@ final class ChildProcess implements AutoCloseable {
         builder.environment().putAll(environment);
         try {
             var process = builder.start();
-            ExitCleanup.register(process);
+            ExitCleanup.register(process.toHandle());
             return new ChildProcess(name, process);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + name + ": " + String.join(" ", command), e);
@@ -122,7 +122,6 @@ final class ChildProcess implements AutoCloseable {
             if (!process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new AssertionError("the process did not end within " + atMost + "\n" + transcript());
             }
-            ExitCleanup.unregister(process);
             stdout.awaitEnd();
             stderr.awaitEnd();
             return process.exitValue();
@@ -145,13 +144,16 @@ final class ChildProcess implements AutoCloseable {
 
     /// Sends SIGKILL and waits for the end of the process.
     void kill9() {
+        if (process instanceof ProgramThread) throw new IllegalStateException("use JavaClient.startProcess");
         process.destroyForcibly();
         awaitExit(Await.DEFAULT_TIMEOUT);
     }
 
     @Override
     public void close() {
-        if (isAlive()) kill9();
+        if (!isAlive()) return;
+        process.destroyForcibly();
+        awaitExit(Await.DEFAULT_TIMEOUT);
     }
 
     /// Its name and its last lines of output, for failure messages.

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +58,6 @@ class ClientStateScenario {
             var partition = new TopicPartition(TOPIC, 0);
             Await.until(
                     "the producer has expired",
-                    Duration.ofSeconds(30),
                     () -> get(admin.describeProducers(List.of(partition)).partitionResult(partition))
                             .activeProducers()
                             .isEmpty());
@@ -72,7 +70,6 @@ class ClientStateScenario {
             }
             Await.until(
                     "the transactional id has expired",
-                    Duration.ofSeconds(30),
                     () -> get(admin.listTransactions().all()).isEmpty());
         }
     }

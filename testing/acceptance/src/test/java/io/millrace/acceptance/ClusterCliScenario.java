@@ -1,6 +1,5 @@
 package io.millrace.acceptance;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.ClusterCommandSteps;
@@ -10,11 +9,12 @@ import org.junit.jupiter.api.Test;
 /// Runs the cluster tests of the module `cli` against a three-node cluster whose nodes are killed and restarted.
 @MillraceOnly("Kafka has neither millrace dev nor these commands")
 @Tag("full")
+@Weight(3)
 class ClusterCliScenario {
 
     @Test
     void nodesAreDrainedKilledRestartedAndRemoved() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             var cli = new ClusterCommandSteps(cluster.bootstrap());
             cli.describesCluster(3);
             cli.drainsNodeAndUndoesIt(2);
@@ -33,14 +33,6 @@ class ClusterCliScenario {
             cli.removesStoppedNode(kept.leader(), kept.other());
             cli.removesOneOfTwoNodes(1 + 2 + 3 - kept.leader() - kept.other());
             assertTrue(cli.inviteOutput(cluster.dataDir(kept.other())).contains(" start --join 127.0.0.1:"));
-        }
-    }
-
-    @Test
-    void terminatingDevStopsEveryNode() {
-        try (var cluster = DevCluster.start(3)) {
-            cluster.terminate();
-            assertFalse(cluster.isAnyAlive());
         }
     }
 }

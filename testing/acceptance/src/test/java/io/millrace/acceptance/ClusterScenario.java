@@ -17,7 +17,8 @@ import org.junit.jupiter.api.condition.OS;
 
 /// Real clients produce to three nodes while nodes are killed, restarted and drained. No acknowledged record is
 /// lost, and the clients see retriable errors only.
-@MillraceOnly("Kafka has no millrace dev")
+@MillraceOnly("the tests start Kafka only as a single node")
+@Weight(3)
 class ClusterScenario {
 
     private static final String TOPIC = "orders";
@@ -26,7 +27,7 @@ class ClusterScenario {
 
     @Test
     void acknowledgedRecordsSurviveTheLossOfEachLeader() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             create(cluster);
             try (var producer = produce(cluster)) {
                 awaitMoreAcks(producer);
@@ -44,7 +45,7 @@ class ClusterScenario {
     @Test
     @Tag("full")
     void aRollingRestartCausesNoProducerError() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             create(cluster);
             try (var producer = produce(cluster)) {
                 awaitMoreAcks(producer);
@@ -63,7 +64,7 @@ class ClusterScenario {
     @Test
     @Tag("full")
     void drainingNodesCausesNoProducerError() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.startWithoutFailover(3)) {
             create(cluster);
             try (var producer = produce(cluster)) {
                 awaitMoreAcks(producer);
@@ -86,7 +87,7 @@ class ClusterScenario {
     @Test
     @Tag("full")
     void topicsAreCreatedAndRecordsProducedAfterTheControllerIsKilled() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             create(cluster);
             try (var producer = produce(cluster)) {
                 awaitMoreAcks(producer);
@@ -104,11 +105,11 @@ class ClusterScenario {
         }
     }
 
-    private static void create(DevCluster cluster) {
+    private static void create(Cluster cluster) {
         create(cluster, TOPIC);
     }
 
-    private static void create(DevCluster cluster, String topic) {
+    private static void create(Cluster cluster, String topic) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             TestTopics.get(admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 3)))
                     .all());
@@ -116,20 +117,20 @@ class ClusterScenario {
     }
 
     /// The leader of the metadata quorum.
-    private static int controller(DevCluster cluster) {
+    private static int controller(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             return TestTopics.get(admin.describeMetadataQuorum().quorumInfo()).leaderId();
         }
     }
 
     /// The slower ways to replicate and to commit give the same results, so only counters show which way is used.
-    private static void awaitCounted(DevCluster cluster, int node, String counter) {
+    private static void awaitCounted(Cluster cluster, int node, String counter) {
         Await.until(
                 counter + " of node " + node,
                 () -> metrics(cluster, node).anyMatch(line -> line.matches(counter + ".* [1-9]\\S*")));
     }
 
-    static Stream<String> metrics(DevCluster cluster, int node) {
+    static Stream<String> metrics(Cluster cluster, int node) {
         try (var in = cluster.httpUri(node, "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines();
         } catch (IOException e) {
@@ -137,7 +138,7 @@ class ClusterScenario {
         }
     }
 
-    private static void awaitLeading(DevCluster cluster, int node, boolean leads) {
+    private static void awaitLeading(Cluster cluster, int node, boolean leads) {
         Await.until(
                 "node " + node + (leads ? " leading" : " leading nothing"),
                 () -> partitions(cluster).stream()
@@ -146,7 +147,7 @@ class ClusterScenario {
                         == leads);
     }
 
-    private static List<TopicPartitionInfo> partitions(DevCluster cluster) {
+    private static List<TopicPartitionInfo> partitions(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             return TestTopics.getValue(
                             TestTopics.get(admin.describeTopics(List.of(TOPIC)).allTopicNames()), TOPIC)
@@ -154,7 +155,7 @@ class ClusterScenario {
         }
     }
 
-    private static ChildProcess produce(DevCluster cluster) {
+    private static ChildProcess produce(Cluster cluster) {
         var settings = Map.of(
                 "topic", TOPIC,
                 "plain", "true",
@@ -171,14 +172,14 @@ class ClusterScenario {
         producer.awaitLines("more acknowledgements", _ -> producer.lines("ack").size() >= before + MORE_ACKS);
     }
 
-    private static void awaitAllInSync(DevCluster cluster) {
+    private static void awaitAllInSync(Cluster cluster) {
         Await.until(
                 "every replica in sync",
                 () -> partitions(cluster).stream()
                         .allMatch(partition -> partition.isr().size() == 3));
     }
 
-    private static void assertNothingLost(DevCluster cluster, ChildProcess producer) {
+    private static void assertNothingLost(Cluster cluster, ChildProcess producer) {
         producer.writeLine("stop");
         producer.awaitSuccess();
         int acknowledged = producer.lines("ack").size();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The store of a running [OrderPipeline] is copied at random moments, and each copy is restored.
 @MillraceOnly("Kafka has no restore")
 @Tag("nightly")
+@Weight(3)
 class ConsistentRestoreScenario {
 
     private static final String TOKEN = "ab".repeat(32);
@@ -49,7 +50,7 @@ class ConsistentRestoreScenario {
                 .toList();
         runAndCopy(Files.createDirectory(folder.resolve("store")), copies);
         for (var copy : copies) {
-            try (var node = new StoreNode(
+            try (var node = BrokerProcess.launchSecured(
                     SETTINGS,
                     "--restore-from",
                     "file://" + copy,
@@ -72,9 +73,9 @@ class ConsistentRestoreScenario {
     private void runAndCopy(Path store, List<Path> copies) throws Exception {
         var random = new Random(seed);
         var url = "file://" + store;
-        try (var first =
-                        new StoreNode(SETTINGS, "--object-store", url, "--token", TOKEN, "--new-cluster").awaitReady();
-                var _ = new StoreNode(
+        try (var first = BrokerProcess.launchSecured(SETTINGS, "--object-store", url, "--token", TOKEN, "--new-cluster")
+                        .awaitReady();
+                var _ = BrokerProcess.launchSecured(
                                 SETTINGS, "--object-store", url, "--token", TOKEN, "--join", first.clusterAddress())
                         .awaitReady()) {
             OrderPipeline.createTopics(first);
@@ -124,7 +125,7 @@ class ConsistentRestoreScenario {
         }
     }
 
-    private static void assertConsistent(StoreNode node) throws Exception {
+    private static void assertConsistent(BrokerProcess node) throws Exception {
         var paying = offsets(node, "paying");
         var paid = consumed(node, "orders", paying);
         assertFalse(paid.isEmpty());
@@ -150,7 +151,7 @@ class ConsistentRestoreScenario {
     }
 
     /// No order is lost that was acknowledged before the time in the report.
-    private void assertReportedTimes(StoreNode node, String report) {
+    private void assertReportedTimes(BrokerProcess node, String report) {
         var orders = new HashSet<>(node.values("orders"));
         var times = Pattern.compile("orders-\\d: .*, up to (\\S+)")
                 .matcher(report)
@@ -164,7 +165,7 @@ class ConsistentRestoreScenario {
                     "order " + order);
     }
 
-    private void assertGoesOn(StoreNode node) throws Exception {
+    private void assertGoesOn(BrokerProcess node) throws Exception {
         var orders = sorted(node.values("orders"));
         try (var _ = new OrderPipeline(node, seed)) {
             Await.until("all orders", () -> node.values("shipped").size() >= orders.size());
@@ -174,14 +175,14 @@ class ConsistentRestoreScenario {
         node.run("storage", "verify", "--deep");
     }
 
-    private static void assertRestoresReminders(StoreNode node) throws Exception {
+    private static void assertRestoresReminders(BrokerProcess node) throws Exception {
         node.run("storage", "flush");
         node.run("topic", "delete", "reminders", "--yes");
         node.run("topic", "restore", "reminders");
         assertConsistent(node);
     }
 
-    private static Map<Integer, Long> offsets(StoreNode node, String group) throws Exception {
+    private static Map<Integer, Long> offsets(BrokerProcess node, String group) throws Exception {
         var offsets = new TreeMap<Integer, Long>();
         try (var admin = node.admin()) {
             admin.listConsumerGroupOffsets(group)
@@ -192,7 +193,7 @@ class ConsistentRestoreScenario {
         return offsets;
     }
 
-    private static List<String> consumed(StoreNode node, String topic, Map<Integer, Long> offsets) {
+    private static List<String> consumed(BrokerProcess node, String topic, Map<Integer, Long> offsets) {
         return TestTopics.readCommitted(node.bootstrap(), topic).stream()
                 .filter(record -> record.offset() < offsets.getOrDefault(record.partition(), 0L))
                 .map(record -> new String(record.value(), UTF_8))

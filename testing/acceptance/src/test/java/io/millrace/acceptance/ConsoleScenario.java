@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no web console")
 @Tag("full")
+@Weight(3)
 class ConsoleScenario {
 
     /// What browsers run if they take it for markup.

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// them, and never before.
 @MillraceOnly("Kafka has no such setting")
 @Tag("full")
+@Weight(3)
 class ConsumedRecordsScenario {
 
     private static final int PARTITIONS = 2;
@@ -140,7 +141,7 @@ class ConsumedRecordsScenario {
     /// `billing` has consumed everything, and `audit` half, when the nodes that know that are killed.
     @Test
     void aGroupGetsEveryRecordAlthoughCoordinatorAndLeaderAreKilled() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             var bootstrap = cluster.bootstrap();
             var topic = "tasks";
             try (var admin = TestTopics.admin(bootstrap)) {

@@ -59,7 +59,7 @@ class ConsumerGroupScenario {
         try (var a = member(topic, group, Map.of())) {
             a.awaitLines("all partitions", _ -> ownedPartitions(a).size() == PARTITIONS);
             produce(broker, topic, 0, 300);
-            try (var b = member(topic, group, Map.of())) {
+            try (var b = JavaClient.V4_4.startProcess("ConsumeProgram", broker, settings(topic, group, Map.of()))) {
                 b.awaitLines("half of the partitions", _ -> ownedPartitions(b).size() == PARTITIONS / 2);
                 a.awaitLines("the other half", _ -> ownedPartitions(a).size() == PARTITIONS / 2);
                 produce(broker, topic, 300, 300);
@@ -191,6 +191,10 @@ class ConsumerGroupScenario {
     }
 
     private static ChildProcess member(String topic, String group, Map<String, String> more) {
+        return JavaClient.V4_4.start("ConsumeProgram", broker, settings(topic, group, more));
+    }
+
+    private static Map<String, String> settings(String topic, String group, Map<String, String> more) {
         var settings = new TreeMap<>(Map.of(
                 "topic", topic,
                 "group", group,
@@ -198,6 +202,6 @@ class ConsumerGroupScenario {
                 "client.group.protocol", "consumer",
                 "client.metadata.max.age.ms", "1000"));
         settings.putAll(more);
-        return JavaClient.V4_4.start("ConsumeProgram", broker, settings);
+        return settings;
     }
 }

@@ -17,6 +17,8 @@ class CopyScenario {
 
     /// Short session timeouts for killed members. Classic members set their own.
     private static final Map<String, String> SHORT_SESSIONS = Map.of(
+            "group.consumer.heartbeat.interval.ms", "500",
+            "group.consumer.min.heartbeat.interval.ms", "500",
             "group.consumer.session.timeout.ms", "6000",
             "group.consumer.min.session.timeout.ms", "6000");
 
@@ -72,7 +74,7 @@ class CopyScenario {
     private static ChildProcess copy(BrokerProcess broker, String protocol, String from, String to, String id) {
         var settings = new HashMap<>(Map.of("from", from, "to", to, "group", protocol, "protocol", protocol, "id", id));
         if (protocol.equals("classic")) settings.put("session", "6000");
-        return JavaClient.V4_4.start("CopyProgram", broker, settings);
+        return JavaClient.V4_4.startProcess("CopyProgram", broker, settings);
     }
 
     private static void awaitMoreCommits(ChildProcess copier) {

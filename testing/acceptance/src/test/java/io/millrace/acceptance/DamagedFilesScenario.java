@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MillraceOnly("Kafka trusts its files")
 @Tag("full")
 @Timeout(45 * 60)
+@Weight(2)
 class DamagedFilesScenario {
 
     private enum Damage {

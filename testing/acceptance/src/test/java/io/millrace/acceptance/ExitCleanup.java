@@ -16,16 +16,8 @@ final class ExitCleanup {
 
     private ExitCleanup() {}
 
-    static void register(Process process) {
-        register(process.toHandle());
-    }
-
     static void register(ProcessHandle process) {
         PROCESSES.add(process);
-    }
-
-    static void unregister(Process process) {
-        PROCESSES.remove(process.toHandle());
     }
 
     static void register(Path directory) {

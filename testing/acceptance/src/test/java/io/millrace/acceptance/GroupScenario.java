@@ -20,11 +20,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests classic consumer groups, whose members are processes that join, leave and are killed. The tests mostly
+/// Tests classic consumer groups, whose members join, leave and are killed. The tests mostly
 /// wait, so they run in parallel.
 @ExtendWith(SharedBroker.class)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
+@Weight(2)
 class GroupScenario {
 
     private static final int PARTITIONS = 6;
@@ -47,11 +48,11 @@ class GroupScenario {
     void aMemberJoinsAndIsKilled(String assignor, JavaClient first, JavaClient second, BrokerProcess broker) {
         var topic = TestTopics.create(broker, "shared", PARTITIONS);
         var group = TestTopics.uniqueName("sharers");
-        try (var a = member(first, broker, topic, group, assignor, Map.of())) {
+        try (var a = first.start("ConsumeProgram", broker, settings(topic, group, assignor, Map.of()))) {
             a.awaitLines("all partitions", _ -> ownedPartitions(a).size() == PARTITIONS);
             produce(broker, topic, 0, 300);
 
-            try (var b = member(second, broker, topic, group, assignor, Map.of())) {
+            try (var b = second.startProcess("ConsumeProgram", broker, settings(topic, group, assignor, Map.of()))) {
                 b.awaitLines("half of the partitions", _ -> ownedPartitions(b).size() == PARTITIONS / 2);
                 a.awaitLines("the other half", _ -> ownedPartitions(a).size() == PARTITIONS / 2);
                 assertEquals(all(), union(ownedPartitions(a), ownedPartitions(b)));
@@ -79,18 +80,20 @@ class GroupScenario {
     void aStaticMemberRestartsWithoutARebalance(JavaClient client, BrokerProcess broker) {
         var topic = TestTopics.create(broker, "static", PARTITIONS);
         var group = TestTopics.uniqueName("statics");
-        try (var a = member(client, broker, topic, group, "Range", instance("a"))) {
+        try (var a = client.start("ConsumeProgram", broker, settings(topic, group, "Range", instance("a")))) {
             a.awaitLine("owns");
             Set<Integer> ofB;
             int assignments;
-            try (var b = member(client, broker, topic, group, "Range", instance("b"))) {
+            try (var b =
+                    client.startProcess("ConsumeProgram", broker, settings(topic, group, "Range", instance("b")))) {
                 b.awaitLines("half of the partitions", _ -> ownedPartitions(b).size() == PARTITIONS / 2);
                 a.awaitLines("the other half", _ -> ownedPartitions(a).size() == PARTITIONS / 2);
                 ofB = ownedPartitions(b);
                 assignments = a.lines("assigned").size();
                 b.kill9();
             }
-            try (var restarted = member(client, broker, topic, group, "Range", instance("b"))) {
+            try (var restarted =
+                    client.start("ConsumeProgram", broker, settings(topic, group, "Range", instance("b")))) {
                 restarted.awaitLines(
                         "its old partitions", _ -> ownedPartitions(restarted).equals(ofB));
                 produce(broker, topic, 0, 300);
@@ -105,9 +108,11 @@ class GroupScenario {
     void aSecondProcessWithTheSameInstanceFencesTheFirst(BrokerProcess broker) {
         var topic = TestTopics.create(broker, "fenced", 2);
         var group = TestTopics.uniqueName("fenced");
-        try (var first = member(JavaClient.V4_4, broker, topic, group, "Range", instance("one"))) {
+        try (var first =
+                JavaClient.V4_4.start("ConsumeProgram", broker, settings(topic, group, "Range", instance("one")))) {
             first.awaitLine("owns");
-            try (var second = member(JavaClient.V4_4, broker, topic, group, "Range", instance("one"))) {
+            try (var second =
+                    JavaClient.V4_4.start("ConsumeProgram", broker, settings(topic, group, "Range", instance("one")))) {
                 first.awaitLine("failed");
                 assertEquals(List.of("FencedInstanceIdException"), first.lines("failed"));
                 second.awaitLines("all partitions", _ -> ownedPartitions(second).size() == 2);
@@ -115,13 +120,7 @@ class GroupScenario {
         }
     }
 
-    private static ChildProcess member(
-            JavaClient client,
-            BrokerProcess broker,
-            String topic,
-            String group,
-            String assignor,
-            Map<String, String> more) {
+    private static Map<String, String> settings(String topic, String group, String assignor, Map<String, String> more) {
         var settings = new TreeMap<>(Map.of(
                 "topic",
                 topic,
@@ -138,7 +137,7 @@ class GroupScenario {
                 "client.partition.assignment.strategy",
                 "org.apache.kafka.clients.consumer." + assignor + "Assignor"));
         settings.putAll(more);
-        return client.start("ConsumeProgram", broker, settings);
+        return settings;
     }
 
     private static Map<String, String> instance(String id) {

@@ -218,7 +218,8 @@ class GroupViewScenario {
         var topic = TestTopics.create(broker, "sent-off", 2);
         var group = TestTopics.uniqueName("sent-off");
         try (var admin = TestTopics.admin(broker)) {
-            try (var dead = member(broker, topic, group, protocol)) {
+            var settings = Map.of("topic", topic, "group", group, "client.group.protocol", protocol);
+            try (var dead = JavaClient.V4_4.startProcess("ConsumeProgram", broker, settings)) {
                 dead.awaitLine("owns");
                 dead.kill9();
             }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// A cluster that was begun with one node: when others join, everything gets copies on them without a command.
 @MillraceOnly("Kafka does not move partitions by itself")
 @Tag("full")
+@Weight(3)
 class GrowingClusterScenario {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -24,7 +25,7 @@ class GrowingClusterScenario {
 
     @Test
     void topicsAndOffsetsSurviveTheFirstNode() {
-        try (var cluster = DevCluster.start(1)) {
+        try (var cluster = Cluster.start(1)) {
             cluster.run("produce", "orders", "an order", "--count", "10");
             cluster.run("topic", "create", "cache", "--replicas", "1");
             try (var admin = TestTopics.admin(cluster.bootstrap())) {
@@ -47,14 +48,14 @@ class GrowingClusterScenario {
         }
     }
 
-    private static boolean hasCopies(DevCluster cluster) {
+    private static boolean hasCopies(Cluster cluster) {
         return List.of("orders", "__consumer_offsets", "__transaction_state").stream()
                 .flatMap(topic -> replicaCounts(cluster, topic).stream())
                 .allMatch(count -> count == 3);
     }
 
     /// The number of replicas in sync of each partition.
-    private static List<Integer> replicaCounts(DevCluster cluster, String topic) {
+    private static List<Integer> replicaCounts(Cluster cluster, String topic) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             TopicDescription described = TestTopics.get(Objects.requireNonNull(
                     admin.describeTopics(List.of(topic)).topicNameValues().get(topic)));

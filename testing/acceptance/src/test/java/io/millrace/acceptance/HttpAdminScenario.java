@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests topics, nodes and the state of the cluster over HTTP.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Weight(2)
 class HttpAdminScenario {
 
     @TempDir
@@ -164,7 +165,7 @@ class HttpAdminScenario {
 
     @Test
     void theClusterSaysWhatIsWrong() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             var api = HttpApi.of(cluster, 1);
             api.expect(201, "POST", "topics", """
                 {"name": "orders", "num_partitions": 3, "replication_factor": 3}\
@@ -210,7 +211,7 @@ class HttpAdminScenario {
         }
     }
 
-    private static void aMoveFromTheStoppedNodeIsListed(DevCluster cluster, HttpApi api) {
+    private static void aMoveFromTheStoppedNodeIsListed(Cluster cluster, HttpApi api) {
         int offline = api.get("topics/single")
                 .at("/partitions")
                 .findValuesAsText("leader")

@@ -51,7 +51,7 @@ record HttpApi(Function<String, URI> base, Map<String, String> headers) {
         return new HttpApi(broker::httpUri, Map.of());
     }
 
-    static HttpApi of(DevCluster cluster, int node) {
+    static HttpApi of(Cluster cluster, int node) {
         return new HttpApi(path -> cluster.httpUri(node, path), Map.of());
     }
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Tests reading over HTTP: long polls, streams, and members of consumer groups beside a Kafka consumer.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
+@Weight(2)
 class HttpReadScenario {
 
     private static final int MESSAGES = 40;
@@ -154,7 +155,7 @@ class HttpReadScenario {
     @Test
     @Tag("full")
     void aMemberMovesToTheNodeThatIsPolled() {
-        try (var cluster = DevCluster.start(2)) {
+        try (var cluster = Cluster.startWithoutFailover(2)) {
             var messages = "/api/v1/topics/balanced/messages";
             produce(cluster.httpUri(1, messages));
             var values = new ArrayList<Integer>();

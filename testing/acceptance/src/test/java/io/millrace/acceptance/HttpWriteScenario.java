@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Tests writing over HTTP, with and without an `Idempotency-Key`.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Weight(3)
 class HttpWriteScenario {
 
     private static final String PATH = "topics/orders/messages";
@@ -55,7 +56,7 @@ class HttpWriteScenario {
     /// The response may have been lost, whatever happens to the nodes after that.
     @Test
     void aRepeatedRequestGetsTheFirstResponseFromAnyNodeAndAfterACrash() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             HttpApi.of(cluster, 1).expect(201, "POST", "topics", """
                 {"name": "orders", "num_partitions": 3, "replication_factor": 3}\
                 """);
@@ -81,7 +82,7 @@ class HttpWriteScenario {
     }
 
     /// Returns one message of each of three leaders, for each of which the worker has waited.
-    private static List<JsonNode> receiveJobsAtNode1(DevCluster cluster) {
+    private static List<JsonNode> receiveJobsAtNode1(Cluster cluster) {
         var worker = new HttpWorker(HttpApi.of(cluster, 1), "jobs", "jobs");
         worker.api()
                 .expect(
@@ -105,7 +106,7 @@ class HttpWriteScenario {
         return jobs;
     }
 
-    private static void receiptsOutliveTheirNodeAndLeader(DevCluster cluster, List<JsonNode> jobs) {
+    private static void receiptsOutliveTheirNodeAndLeader(Cluster cluster, List<JsonNode> jobs) {
         var worker = new HttpWorker(HttpApi.of(cluster, 2), "jobs", "jobs");
         assertEquals(List.of(200, 200, 200), worker.acknowledgeAll(200, "accept", jobs));
         worker.awaitNoLag();
@@ -136,7 +137,7 @@ class HttpWriteScenario {
     /// A leader that is replaced refuses what waits for its commit, or does not answer. The next one may have it.
     @Test
     void messagesAreWrittenOnceWhenLeadersChange() throws Exception {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             var api = HttpApi.of(cluster, 1);
             api.expect(201, "POST", "topics", """
                 {"name": "orders", "num_partitions": 3, "replication_factor": 3}\

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Releases of kafka-clients produce and consume, each in a process of its own.
+/// Releases of kafka-clients produce and consume.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
 class JavaClientScenario {

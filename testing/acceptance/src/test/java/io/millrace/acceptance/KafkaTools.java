@@ -21,8 +21,7 @@ final class KafkaTools {
             for (var ending : List.of(".log", ".index", ".timeindex"))
                 files.addAll(TempDirectories.find(directory, ending));
         }
-        var command =
-                new ArrayList<>(List.of(JavaHome.java(), "-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", jars() + "/*"));
+        var command = JavaHome.quickJava("-Xmx256m", "-cp", jars() + "/*");
         command.addAll(List.of("org.apache.kafka.tools.DumpLogSegments", "--deep-iteration", "--print-data-log"));
         if (!decoder.isEmpty()) command.add(decoder);
         command.add("--files");

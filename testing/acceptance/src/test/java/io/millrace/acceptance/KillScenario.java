@@ -177,7 +177,7 @@ class KillScenario {
                 "commit", "each",
                 "client.max.poll.records", "50",
                 "client.session.timeout.ms", "6000");
-        return JavaClient.V4_4.start("ConsumeProgram", broker, settings);
+        return JavaClient.V4_4.startProcess("ConsumeProgram", broker, settings);
     }
 
     private static void awaitMoreAcks(ChildProcess producer) {

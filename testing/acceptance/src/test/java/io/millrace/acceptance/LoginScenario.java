@@ -9,7 +9,6 @@ import io.millrace.cli.CliRun;
 import io.millrace.cli.command.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +66,7 @@ class LoginScenario {
             assertThrows(
                     ExecutionException.class, () -> topics(address, "ada", "secret", ScramMechanism.SCRAM_SHA_512));
             broker.terminate();
-            broker.awaitExit(Duration.ofSeconds(20));
+            broker.awaitExit(Await.DEFAULT_TIMEOUT);
         }
     }
 
@@ -123,8 +122,8 @@ class LoginScenario {
     void aFirstStartOnANetworkAddressCreatesAnAdministrator() throws Exception {
         var data = directory.resolve("data");
         int port = Ports.free();
-        var command = List.of(
-                Millrace.launcher().toString(),
+        try (var broker = Millrace.spawn(
+                directory,
                 "start",
                 "--http",
                 "off",
@@ -133,8 +132,7 @@ class LoginScenario {
                 "--listen",
                 "0.0.0.0:" + port,
                 "--advertise",
-                "localhost:" + port);
-        try (var broker = ChildProcess.start("millrace start", directory, command, new Millrace().environment())) {
+                "localhost:" + port)) {
             broker.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
             var settings = new Properties();
             try (var reader = Files.newBufferedReader(data.resolve("admin.properties"))) {
@@ -156,7 +154,7 @@ class LoginScenario {
             forgetTheSettings("localhost:" + port);
             deleteTheLastAdministrator(data.resolve("admin.properties"));
             broker.terminate();
-            broker.awaitExit(Duration.ofSeconds(20));
+            broker.awaitExit(Await.DEFAULT_TIMEOUT);
         }
     }
 
@@ -187,8 +185,7 @@ class LoginScenario {
                 http.listen=off
                 log.dirs=%s
                 """.formatted(open, address, directory.resolve("data")));
-        var command = List.of(Millrace.launcher().toString(), "start", "--config", settings.toString());
-        return ChildProcess.start("millrace start", directory, command, new Millrace().environment());
+        return Millrace.spawn(directory, "start", "--config", settings.toString());
     }
 
     private static UserScramCredentialAlteration upsertion(String user, String password, ScramMechanism mechanism) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.function.Executable;
 /// are those of the page; only the address of Kafka is replaced.
 @MillraceOnly("Kafka has no links")
 @Tag("full")
+@Weight(3)
 class MigrationScenario {
 
     private static final Path PAGE = Path.of("..", "..", "docs", "migrating.md");

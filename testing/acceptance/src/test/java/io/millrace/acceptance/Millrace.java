@@ -11,16 +11,22 @@ import java.util.List;
 import java.util.Map;
 
 /// Starts Millrace as users do, with the launcher of the unpacked distribution.
-record Millrace() implements BrokerKind {
+///
+/// @param release the launcher of this build, or of an earlier release
+record Millrace(Path release) implements BrokerKind {
 
-    /// Most nodes run for seconds: optimising their code takes longer than it saves. The nightly tier optimises it.
-    private static final String JIT = System.getProperty("tests.jit", "");
+    /// The build has created the start-up cache for these options.
+    private static final String OPTIONS_OF_TIER = System.getProperty("tests.node.options", "");
 
     /// With `-Dacceptance.cores=32`, nodes have the event loops and other threads of a machine with so many cores.
     private static final String CORES = System.getProperty("acceptance.cores", "");
 
     private static final String JVM_OPTIONS =
-            "-ea " + JIT + (CORES.isEmpty() ? "" : " -XX:ActiveProcessorCount=" + CORES);
+            "-ea " + OPTIONS_OF_TIER + (CORES.isEmpty() ? "" : " -XX:ActiveProcessorCount=" + CORES);
+
+    Millrace() {
+        this(launcher());
+    }
 
     /// `bin/millrace` of the distribution, or of a source checkout.
     static Path launcher() {
@@ -42,9 +48,25 @@ record Millrace() implements BrokerKind {
         var environment = new HashMap<>(new Millrace().environment());
         environment.put("MILLRACE_JVM_OPTS", JVM_OPTIONS + " " + options);
         var command = List.of(launcher().toString(), "start", "--config", file.toString());
-        var node = ChildProcess.start("millrace start", directory, command, environment);
-        node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+        return awaitReady(ChildProcess.start("millrace start", directory, command, environment));
+    }
+
+    /// Starts the launcher in a working directory, and does not wait.
+    static ChildProcess spawn(Path directory, String... arguments) {
+        var command = new ArrayList<>(List.of(launcher().toString()));
+        command.addAll(List.of(arguments));
+        return ChildProcess.start(
+                "millrace " + String.join(" ", arguments), directory, command, new Millrace().environment());
+    }
+
+    static ChildProcess awaitReady(ChildProcess node) {
+        node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains(" is ready")));
         return node;
+    }
+
+    @Override
+    public void awaitReady(BrokerSetup setup, ChildProcess process) {
+        awaitReady(process);
     }
 
     /// Runs a command with the cluster at `bootstrap`, which must succeed. Returns the lines of its output.
@@ -60,7 +82,7 @@ record Millrace() implements BrokerKind {
 
     @Override
     public List<String> command(BrokerSetup setup) {
-        var command = new ArrayList<>(List.of(launcher().toString(), "start"));
+        var command = new ArrayList<>(List.of(release.toString(), "start"));
         if (!setup.settings().containsKey("log.dirs"))
             command.addAll(List.of("--data", setup.dataDir().toString()));
         if (setup.detour().isEnabled()) {
@@ -80,6 +102,7 @@ record Millrace() implements BrokerKind {
         // Without an AOT cache the launcher would create one in the background, and slow down the tests.
         var environment = new HashMap<>(S3Server.ENVIRONMENT);
         environment.putAll(Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JVM_OPTIONS));
+        if (!release.equals(launcher())) environment.putAll(Releases.ENVIRONMENT);
         return environment;
     }
 }

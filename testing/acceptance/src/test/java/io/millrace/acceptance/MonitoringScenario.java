@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Weight(2)
 class MonitoringScenario {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -109,7 +110,7 @@ class MonitoringScenario {
 
     @Test
     void theLeaderCountsAReplicaThatLeavesAndJoinsTheIsr() throws IOException {
-        try (var cluster = DevCluster.start(2);
+        try (var cluster = Cluster.start(2);
                 var admin = TestTopics.admin(cluster.bootstrap())) {
             TestTopics.get(admin.createTopics(List.of(new NewTopic("copied", Map.of(0, List.of(1, 2)))))
                     .all());
@@ -153,7 +154,7 @@ class MonitoringScenario {
     @Test
     void theLagIncludesPartitionsOnOtherNodes() {
         var serializer = new StringSerializer();
-        try (var cluster = DevCluster.start(2);
+        try (var cluster = Cluster.start(2);
                 var admin = TestTopics.admin(cluster.bootstrap());
                 var producer = new KafkaProducer<>(
                         Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()), serializer, serializer)) {

@@ -33,7 +33,7 @@ class NewerBackupScenario {
         try (var node = BrokerProcess.start(TieredTopic.nodeSettings("file://" + bucket, Map.of()))) {
             write(node, "orders", "monday");
             node.kill9();
-            DevCluster.copy(node.dataDir(), scratch.resolve("snapshot"));
+            TempDirectories.copy(node.dataDir(), scratch.resolve("snapshot"));
             node.restart();
             write(node, "orders", "tuesday");
             write(node, "refunds", "unwanted");
@@ -47,7 +47,7 @@ class NewerBackupScenario {
             var before = objects();
 
             TempDirectories.delete(node.dataDir());
-            DevCluster.copy(scratch.resolve("snapshot"), node.dataDir());
+            TempDirectories.copy(scratch.resolve("snapshot"), node.dataDir());
             node.restart();
             node.awaitLog("is newer than this cluster");
             assertTrue(run(node, 1, "storage", "status", "--json").contains("--restore-from file://" + bucket));

@@ -34,9 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// The data directory of node 3 is restored from a snapshot, with its partitions and its metadata log.
 @MillraceOnly("Kafka loses records")
 @Tag("full")
+@Weight(3)
 class OlderDiskScenario {
 
-    private final DevCluster cluster = DevCluster.start(3);
+    private final Cluster cluster = Cluster.start(3);
     private final Set<String> acknowledged = new TreeSet<>();
 
     @TempDir
@@ -46,14 +47,13 @@ class OlderDiskScenario {
     void takeSnapshot() throws Exception {
         create(new NewTopic("orders", Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2))));
         write("early");
-        cluster.signal(3, "STOP");
-        DevCluster.copy(cluster.dataDir(3), snapshot);
-        cluster.signal(3, "CONT");
+        cluster.node(3).signal("STOP");
+        TempDirectories.copy(cluster.dataDir(3), snapshot);
+        cluster.node(3).signal("CONT");
     }
 
     @AfterEach
     void stop() {
-        List.of(1, 2, 3).forEach(cluster::kill9);
         cluster.close();
     }
 
@@ -64,7 +64,7 @@ class OlderDiskScenario {
 
         // the controller goes on, and has counted entries that the voter lacks now
         cluster.kill9(3);
-        cluster.restore(3, snapshot);
+        cluster.node(3).restore(snapshot);
         start(3);
         assertNothingIsLost();
         cluster.stop(1);
@@ -73,7 +73,7 @@ class OlderDiskScenario {
         write("without node 1");
         cluster.stop(2);
         cluster.kill9(3);
-        cluster.restore(3, snapshot);
+        cluster.node(3).restore(snapshot);
         start(3, 1);
         start(2);
         assertNothingIsLost();
@@ -89,7 +89,7 @@ class OlderDiskScenario {
         write("without node 1");
         create(new NewTopic("late", 1, (short) 2));
         List.of(2, 3).forEach(cluster::kill9);
-        cluster.restore(3, snapshot);
+        cluster.node(3).restore(snapshot);
         for (int node : List.of(3, 1)) cluster.restart(node, "--set", "election.restart.wait.ms=600000");
         Await.until(
                 "a waiting candidate",
@@ -106,7 +106,7 @@ class OlderDiskScenario {
         cluster.kill9(1);
         write("without node 1");
         List.of(2, 3).forEach(cluster::kill9);
-        cluster.restore(3, snapshot);
+        cluster.node(3).restore(snapshot);
         start(3, 1);
         assertEquals(30, TestTopics.readAll(cluster.bootstrap(), "orders").size());
         start(2);
@@ -121,7 +121,7 @@ class OlderDiskScenario {
         write("so that followers know of the commit");
         cluster.stop(2);
         cluster.kill9(3);
-        cluster.restore(3, snapshot);
+        cluster.node(3).restore(snapshot);
         start(3, 1);
         acknowledged.removeIf(value -> !value.startsWith("early"));
         write("in their place");
@@ -187,19 +187,19 @@ class OlderDiskScenario {
     @Test
     @Tag("nightly")
     void aCloneWaitsForASlowOriginal() {
-        cluster.signal(3, "STOP");
+        cluster.node(3).signal("STOP");
         var resumed = CompletableFuture.runAsync(
-                () -> cluster.signal(3, "CONT"), CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS));
+                () -> cluster.node(3).signal("CONT"), CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS));
         assertCloneIsRefused("is already running at 127.0.0.1");
         resumed.join();
         assertNothingIsLost();
     }
 
     private void assertCloneIsRefused(String reason) {
-        var data = cluster.dataDir(4);
-        DevCluster.copy(snapshot, data);
-        var command = List.of(
-                Millrace.launcher().toString(),
+        var data = cluster.home().resolve("clone");
+        TempDirectories.copy(snapshot, data);
+        try (var clone = Millrace.spawn(
+                data,
                 "start",
                 "--data",
                 data.toString(),
@@ -208,8 +208,7 @@ class OlderDiskScenario {
                 "--cluster",
                 "127.0.0.1:" + Ports.free(),
                 "--http",
-                "127.0.0.1:" + Ports.free());
-        try (var clone = ChildProcess.start("clone", data, command, new Millrace().environment())) {
+                "127.0.0.1:" + Ports.free())) {
             assertEquals(1, clone.awaitExit(Await.DEFAULT_TIMEOUT));
             assertTrue(clone.transcript().contains(reason), clone::transcript);
         }
@@ -231,7 +230,7 @@ class OlderDiskScenario {
     }
 
     private boolean hasLogged(int node, String text) {
-        return cluster.logOfRestarted(node).stream().anyMatch(line -> line.contains(text));
+        return cluster.node(node).log().stream().anyMatch(line -> line.contains(text));
     }
 
     private List<String> read(String topic) {

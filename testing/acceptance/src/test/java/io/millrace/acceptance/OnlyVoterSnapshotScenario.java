@@ -30,9 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// uses leader epochs again.
 @MillraceOnly("Kafka's voters do not grow with the cluster")
 @Tag("nightly")
+@Weight(3)
 class OnlyVoterSnapshotScenario {
 
-    private final DevCluster cluster = DevCluster.start(1);
+    private final Cluster cluster = Cluster.start(1);
     private final List<Integer> running = new ArrayList<>(List.of(1));
 
     @TempDir
@@ -60,7 +61,7 @@ class OnlyVoterSnapshotScenario {
         Await.until("a second copy", () -> isInSync("moving", 2));
         stop(2, 1);
 
-        cluster.restore(1, snapshot);
+        cluster.node(1).restore(snapshot);
         start(1);
         write("orders", "alone", "still alone");
         write("local", "alone");
@@ -101,7 +102,7 @@ class OnlyVoterSnapshotScenario {
         if (!keepsRunning) stop(2);
         stop(1);
 
-        cluster.restore(1, snapshot);
+        cluster.node(1).restore(snapshot);
         start(1);
         if (!keepsRunning) {
             startMove("again", 2);
@@ -109,7 +110,7 @@ class OnlyVoterSnapshotScenario {
         }
 
         for (var partition : List.of("moved-0", "again-0", "grown-1", "retained-0"))
-            assertSetAside(cluster.dataDir(1).resolveSibling("."), partition, "late");
+            assertSetAside(cluster.home(), partition, "late");
         cluster.run("cluster", "wait", "--timeout", "2m");
         write("orders", "new");
         move("orders", 1);
@@ -138,7 +139,7 @@ class OnlyVoterSnapshotScenario {
 
     private void takeSnapshot() {
         stop(1);
-        DevCluster.copy(cluster.dataDir(1), snapshot);
+        TempDirectories.copy(cluster.dataDir(1), snapshot);
         start(1);
     }
 

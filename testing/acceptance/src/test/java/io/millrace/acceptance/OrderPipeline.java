@@ -30,14 +30,14 @@ final class OrderPipeline implements AutoCloseable {
 
     static final int PARTITIONS = 2;
 
-    private final StoreNode node;
+    private final BrokerProcess node;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> tasks = new ArrayList<>();
 
     /// Set by the test, read by the workers.
     private volatile boolean isStopped;
 
-    OrderPipeline(StoreNode node, long seed) {
+    OrderPipeline(BrokerProcess node, long seed) {
         this.node = node;
         for (int index = 0; index < PARTITIONS; index++) {
             int partition = index;
@@ -52,7 +52,7 @@ final class OrderPipeline implements AutoCloseable {
     }
 
     /// The topics are uploaded at different times.
-    static void createTopics(StoreNode node) throws Exception {
+    static void createTopics(BrokerProcess node) throws Exception {
         var settings = Map.<String, Map<String, String>>of(
                 "orders",
                 Map.of(),

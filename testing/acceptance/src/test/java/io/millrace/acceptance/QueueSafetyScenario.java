@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues lose, repeat and reorder no jobs, whatever rights their users have and in whatever order they start.
-@Tag("nightly")
+@Tag("full")
 @MillraceOnly("Kafka has no queues")
 class QueueSafetyScenario {
 
@@ -51,8 +51,7 @@ class QueueSafetyScenario {
                 log.dirs=%s
                 """.formatted(
                         OPEN, Ports.free(), httpPort, directory.resolve("data")));
-        var command = List.of(Millrace.launcher().toString(), "start", "--config", settings.toString());
-        node = ChildProcess.start("millrace start", directory, command, new Millrace().environment());
+        node = Millrace.spawn(directory, "start", "--config", settings.toString());
         node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
         var http = new HttpApi(path -> URI.create("http://127.0.0.1:" + httpPort + path), Map.of());
         for (var user : List.of("root", "acme --prefix acme.", "beta --prefix beta.")) run("user create " + user);

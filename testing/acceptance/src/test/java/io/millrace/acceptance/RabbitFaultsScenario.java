@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Bridges to a real RabbitMQ lose nothing when either side fails, blocks or refuses.
 @MillraceOnly("bridges are Millrace's")
 @Tag("nightly")
+@Weight(3)
 class RabbitFaultsScenario {
 
     private static final String UNKNOWN_LAG = "\"lagRecords\":null";
@@ -239,7 +240,7 @@ class RabbitFaultsScenario {
     @Test
     void anotherNodeTakesOver() throws Exception {
         for (var queue : List.of("before", "after")) rabbit.declareQueue(queue);
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             var nodes = new BridgeCommands(cluster.bootstrap(), rabbit);
             rabbit.channel().queueBind("after", "amq.fanout", "");
             nodes.run("topic create through --partitions 3");

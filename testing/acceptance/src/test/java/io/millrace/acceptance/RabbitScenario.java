@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @MillraceOnly("bridges are Millrace's")
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Weight(2)
 class RabbitScenario {
 
     private static final Path PAGE = Path.of("..", "..", "docs", "rabbitmq.md");

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /// Kafka's `kafka-reassign-partitions` moves partitions while a client produces to them, and a node that gets them
 /// is killed meanwhile. No acknowledged record is lost.
-@MillraceOnly("Kafka has no millrace dev")
+@MillraceOnly("the tests start Kafka only as a single node")
 @Tag("full")
+@Weight(3)
 class ReassignmentScenario {
 
     private static final String TOPIC = "orders";
@@ -29,7 +30,7 @@ class ReassignmentScenario {
 
     @Test
     void kafkasToolMovesPartitionsUnderLoad() throws IOException {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             cluster.run("cluster", "balance", "--off");
             create(cluster, new NewTopic(TOPIC, 4, (short) 2));
             try (var producer = produce(cluster)) {
@@ -58,7 +59,7 @@ class ReassignmentScenario {
         }
     }
 
-    private static void aThrottledMoveIsCancelled(DevCluster cluster) throws IOException {
+    private static void aThrottledMoveIsCancelled(Cluster cluster) throws IOException {
         create(cluster, new NewTopic("archive", Map.of(0, List.of(1))));
         cluster.run("produce", "archive", "x".repeat(100_000), "--count", "100");
         var plan = Files.writeString(
@@ -72,21 +73,21 @@ class ReassignmentScenario {
         assertPrinted("No partition reassignments found\\.", outcomes.get(3));
     }
 
-    private static void create(DevCluster cluster, NewTopic topic) {
+    private static void create(Cluster cluster, NewTopic topic) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             TestTopics.get(admin.createTopics(List.of(topic)).all());
         }
     }
 
     /// The plan that the tool proposes to move everything away from node 1.
-    private static String generate(DevCluster cluster, Path topics) {
+    private static String generate(Cluster cluster, Path topics) {
         var lines = run(cluster, "--generate --broker-list 2,3 --topics-to-move-json-file " + topics)
                 .getFirst()
                 .lines();
         return lines.get(lines.indexOf("Proposed partition reassignment configuration") + 1);
     }
 
-    private static List<Integer> nodes(DevCluster cluster) {
+    private static List<Integer> nodes(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             return TestTopics.get(admin.describeCluster().nodes()).stream()
                     .map(Node::id)
@@ -94,14 +95,14 @@ class ReassignmentScenario {
         }
     }
 
-    private static boolean isMoving(DevCluster cluster) {
+    private static boolean isMoving(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             return !TestTopics.get(admin.listPartitionReassignments().reassignments())
                     .isEmpty();
         }
     }
 
-    private static List<KafkaCommandRun.Outcome> run(DevCluster cluster, String... arguments) {
+    private static List<KafkaCommandRun.Outcome> run(Cluster cluster, String... arguments) {
         var outcomes = KafkaCommandRun.run(
                 cluster.bootstrap(),
                 List.of(arguments).stream().map(COMMAND::concat).toList());
@@ -115,7 +116,7 @@ class ReassignmentScenario {
                 () -> "no line matches " + pattern + ":\n" + String.join("\n", outcome.lines()));
     }
 
-    private static ChildProcess produce(DevCluster cluster) {
+    private static ChildProcess produce(Cluster cluster) {
         var settings = Map.of(
                 "topic", TOPIC,
                 "plain", "true",
@@ -132,7 +133,7 @@ class ReassignmentScenario {
                 count + " acknowledgements", _ -> producer.lines("ack").size() >= count);
     }
 
-    private static void assertNothingLost(DevCluster cluster, ChildProcess producer) {
+    private static void assertNothingLost(Cluster cluster, ChildProcess producer) {
         producer.writeLine("stop");
         producer.awaitSuccess();
         assertEquals(List.of(), producer.lines("fail"));

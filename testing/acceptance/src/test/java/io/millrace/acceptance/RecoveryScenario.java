@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 /// Nodes are lost for good, and the operator types only what the messages advise.
 @MillraceOnly("Kafka has neither millrace dev nor these commands")
 @Tag("full")
+@Weight(3)
 class RecoveryScenario {
 
-    private final DevCluster cluster = DevCluster.start(3);
+    private final Cluster cluster = Cluster.start(3);
 
     /// Node 1 is never lost.
     private final String bootstrap = cluster.bootstrap().split(",", -1)[0];
@@ -115,9 +116,12 @@ class RecoveryScenario {
         cluster.restart(2);
         cluster.restart(3);
         var wait = run("cluster", "wait", "--timeout", "2m");
-        assertEquals(0, wait.exitCode(), () -> wait.err() + cluster.logOfRestarted(2) + cluster.logOfRestarted(3));
+        assertEquals(
+                0,
+                wait.exitCode(),
+                () -> wait.err() + cluster.node(2).log() + cluster.node(3).log());
         for (int node = 2; node <= 3; node++) {
-            var log = String.join("\n", cluster.logOfRestarted(node));
+            var log = String.join("\n", cluster.node(node).log());
             assertFalse(log.substring(0, log.indexOf("leaves the old one")).contains("is ready"), log);
         }
         succeed("produce", "orders", "after");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// answers again, always from [Releases#PREVIOUS] and never from this build.
 @Tag("full")
 @MillraceOnly("the commands and routes are Millrace's")
+@Weight(2)
 class ReleasedInterfaceScenario {
 
     private static final Path FILES =

@@ -15,10 +15,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -33,33 +37,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// All data directories are lost, and a cluster comes back from its object store.
 @MillraceOnly("Kafka has no restore")
+@Weight(3)
 class RestoreScenario {
 
     private static final String TOKEN = "ab".repeat(32);
 
-    private final List<StoreNode> nodes = new ArrayList<>();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
     private final Map<String, String> settings = new HashMap<>();
 
     @AfterEach
     void stop() {
-        nodes.forEach(StoreNode::close);
+        nodes.forEach(BrokerProcess::close);
     }
 
-    private StoreNode start(String... options) {
-        nodes.add(new StoreNode(settings, options));
+    private BrokerProcess start(String... options) {
+        nodes.add(BrokerProcess.launchSecured(settings, options));
         return nodes.getLast();
     }
 
     @Test
     void aLostNodeComesBackWithAllButItsNewestRecords(@TempDir Path folder) throws Exception {
         var url = "file://" + folder;
-        long maxLossMs = 3_000;
-        settings.put("object.store.max.loss.ms", "" + maxLossMs);
+        settings.put("object.store.max.loss.ms", "3000");
         var lost = start("--object-store", url).awaitReady();
         var state = new RestoredState(lost);
         lost.run("topic", "create", "ticks");
-        var acknowledgedNs = produceFor(lost, Duration.ofMillis(maxLossMs + 500));
-        long lossNs = System.nanoTime();
+        long uploaded = produceUntilBackedUp(lost);
         lost.close();
 
         var restored =
@@ -68,12 +71,7 @@ class RestoreScenario {
         state.assertGroups(restored);
         state.assertIsIn(restored);
         var ticks = restored.values("ticks");
-        long older = acknowledgedNs.stream()
-                .filter(timeNs -> lossNs - timeNs > maxLossMs * 1_000_000)
-                .count();
-        assertTrue(
-                older > 0 && ticks.size() >= older,
-                "%d records are back, %d are older than the bound".formatted(ticks.size(), older));
+        assertTrue(ticks.size() >= uploaded, "%d records are back, %d were uploaded".formatted(ticks.size(), uploaded));
         assertEquals(
                 IntStream.range(0, ticks.size()).mapToObj(Integer::toString).toList(), ticks);
         assertLinesMatch(
@@ -89,17 +87,29 @@ class RestoreScenario {
         assertEquals(List.of("o0", "o1", "o2", "after"), restored.values("orders"));
     }
 
-    /// @return when each record was acknowledged
-    private static List<Long> produceFor(StoreNode node, Duration time) throws Exception {
-        var acknowledgedNs = new ArrayList<Long>();
-        try (var producer = node.producer(Map.of("linger.ms", 20))) {
-            do {
-                producer.send(new ProducerRecord<>("ticks", "" + acknowledgedNs.size()))
+    /// Produces until the node has uploaded records by itself, and has begun and finished a backup after that.
+    ///
+    /// @return how many records the store has at least
+    private static long produceUntilBackedUp(BrokerProcess node) {
+        var ticks = new TopicPartition("ticks", 0);
+        var next = new AtomicInteger();
+        var backups = new HashSet<String>();
+        try (var producer = node.producer(Map.of());
+                var admin = node.admin()) {
+            Await.until("uploads, and backups after them", () -> {
+                producer.send(new ProducerRecord<>("ticks", "" + next.getAndIncrement()))
                         .get();
-                acknowledgedNs.add(System.nanoTime());
-            } while (acknowledgedNs.getLast() - acknowledgedNs.getFirst() < time.toNanos());
+                if (uploaded(admin, ticks) > 0 && uploaded(admin, new TopicPartition("orders", 0)) == 3)
+                    backups.add(node.run("storage", "backups").getLast().split(" ", 2)[0]);
+                return backups.size() > 2;
+            });
+            return uploaded(admin, ticks);
         }
-        return acknowledgedNs;
+    }
+
+    private static long uploaded(Admin admin, TopicPartition partition) {
+        var last = admin.listOffsets(Map.of(partition, OffsetSpec.latestTiered()));
+        return TestTopics.get(last.partitionResult(partition)).offset() + 1;
     }
 
     @Test
@@ -151,7 +161,7 @@ class RestoreScenario {
         Await.until("a new backup", () -> metric(readOnly, "backup_age_seconds") < 2);
     }
 
-    private static double metric(StoreNode node, String name) throws IOException {
+    private static double metric(BrokerProcess node, String name) throws IOException {
         var start = "millrace_object_store_" + name + " ";
         var line = SchemaRequests.get(node.httpUri("/metrics"))
                 .body()
@@ -161,7 +171,7 @@ class RestoreScenario {
         return Double.parseDouble(line.orElseThrow().substring(start.length()));
     }
 
-    private static void assertRefusesWrites(StoreNode readOnly) throws IOException {
+    private static void assertRefusesWrites(BrokerProcess readOnly) throws IOException {
         try (var producer = readOnly.producer(Map.of());
                 var admin = readOnly.admin()) {
             var refusal = assertThrows(
@@ -179,7 +189,7 @@ class RestoreScenario {
         }
     }
 
-    private static void assertFollows(StoreNode source, StoreNode readOnly) throws IOException {
+    private static void assertFollows(BrokerProcess source, BrokerProcess readOnly) throws IOException {
         try (var admin = source.admin();
                 var follower = readOnly.admin()) {
             get(admin.createTopics(List.of(RestoredState.topic("clicks", Map.of())))
@@ -201,7 +211,7 @@ class RestoreScenario {
         }
     }
 
-    private static void assertConsumerFollows(StoreNode source, StoreNode readOnly) {
+    private static void assertConsumerFollows(BrokerProcess source, BrokerProcess readOnly) {
         var settings = Map.<String, Object>of(
                 "bootstrap.servers", readOnly.bootstrap(), "group.id", "own", "auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
@@ -222,14 +232,14 @@ class RestoreScenario {
     }
 
     /// The first attempt is killed when it has metadata.
-    private StoreNode restoreWithAKill(String url, String oldCluster) {
+    private BrokerProcess restoreWithAKill(String url, String oldCluster) {
         var restored = start("--restore-from", url, "--take-over", oldCluster, "--token", TOKEN, "--new-cluster");
         Await.until("the metadata log", () -> Files.exists(restored.dataDir().resolve("metadata")));
-        restored.restart();
+        restored.killAndRestart();
         return restored.awaitReady();
     }
 
-    private void assertGrowsAndRestarts(StoreNode restored, String url) {
+    private void assertGrowsAndRestarts(BrokerProcess restored, String url) {
         start("--restore-from", url, "--token", TOKEN, "--join", restored.clusterAddress())
                 .awaitReady();
         try (var admin = restored.admin()) {
@@ -247,7 +257,7 @@ class RestoreScenario {
             restored.run("produce", "orders", "after");
             get(admin.alterConsumerGroupOffsets("billing", Map.of(RestoredState.ORDERS, new OffsetAndMetadata(4)))
                     .all());
-            restored.restart();
+            restored.killAndRestart();
             restored.awaitReady();
             var offsets = get(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata());
             assertEquals(4, TestTopics.getValue(offsets, RestoredState.ORDERS).offset(), "it has not restored again");

@@ -31,6 +31,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /// One of each thing that a restore brings back.
 final class RestoredState {
@@ -47,7 +48,7 @@ final class RestoredState {
     private final int schemaId;
 
     /// Creates all of it, the records last.
-    RestoredState(StoreNode node) throws Exception {
+    RestoredState(BrokerProcess node) throws Exception {
         try (var admin = node.admin();
                 var producer = node.producer(Map.of())) {
             clusterId = get(admin.describeCluster().clusterId());
@@ -98,7 +99,7 @@ final class RestoredState {
     }
 
     /// Without waiting: a node that clients can reach has everything.
-    void assertGroups(StoreNode node) {
+    void assertGroups(BrokerProcess node) {
         try (var admin = node.admin()) {
             assertEquals(
                     Map.of(ORDERS, new OffsetAndMetadata(2, "note"), LOCAL, new OffsetAndMetadata(0)),
@@ -110,11 +111,11 @@ final class RestoredState {
     }
 
     /// Everything but the groups.
-    void assertIsIn(StoreNode node) throws IOException {
+    void assertIsIn(BrokerProcess node) throws IOException {
         assertEquals(
                 schemaId, SchemaRequests.id(SchemaRequests.get(node.httpUri("/subjects/orders-value/versions/1"))));
         try (var admin = node.admin();
-                var ada = node.logIn("ada", "ada-secret")) {
+                var ada = logIn(node, "ada", "ada-secret")) {
             assertNotEquals(clusterId, get(admin.describeCluster().clusterId()));
             assertEquals(
                     ordersId,
@@ -137,5 +138,19 @@ final class RestoredState {
         assertEquals(VALUES, node.values("orders"));
         assertEquals(List.of("o1"), node.values("orders.eu"));
         assertEquals(List.of(), node.values("local"));
+    }
+
+    private static Admin logIn(BrokerProcess node, String user, String password) {
+        var login = "%s required username=\"%s\" password=\"%s\";"
+                .formatted(ScramLoginModule.class.getName(), user, password);
+        return Admin.create(Map.of(
+                "bootstrap.servers",
+                node.detourBootstrap(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                login));
     }
 }

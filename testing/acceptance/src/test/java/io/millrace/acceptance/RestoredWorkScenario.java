@@ -74,8 +74,9 @@ class RestoredWorkScenario {
                     () -> !consumer.beginningOffsets(List.of(PURGED, CONSUMED)).containsValue(0L));
             awaitBackups(5);
         }
-        try (var node =
-                new StoreNode(SETTINGS, "--restore-from", "file://" + bucket, "--take-over", owner()).awaitReady()) {
+        try (var node = BrokerProcess.launchSecured(
+                        SETTINGS, "--restore-from", "file://" + bucket, "--take-over", owner())
+                .awaitReady()) {
             assertEquals(List.of(), node.values("output"));
             assertEquals(List.of("order"), node.values("purged"));
             assertEquals(List.of("order"), node.values("consumed"));
@@ -121,7 +122,7 @@ class RestoredWorkScenario {
                                 .build(),
                         HttpResponse.BodyHandlers.discarding());
                 Await.until("some delayed records are stored", () -> delayLogBytes(node) > bytes + bytes / 20);
-                node.restart();
+                node.killAndRestart();
             }
             run(node.awaitReady(), "topic", "restore", "reminders", "--as", "copy");
             var waiting = "millrace_delayed_records %d.0".formatted(2 * REMINDERS);
@@ -134,8 +135,9 @@ class RestoredWorkScenario {
         }
     }
 
-    private StoreNode start() {
-        return new StoreNode(SETTINGS, "--object-store", "file://" + bucket).awaitReady();
+    private BrokerProcess start() {
+        return BrokerProcess.launchSecured(SETTINGS, "--object-store", "file://" + bucket)
+                .awaitReady();
     }
 
     private static void create(Admin admin, String topic, Map<String, String> settings) {
@@ -143,7 +145,7 @@ class RestoredWorkScenario {
                 .all());
     }
 
-    private static void run(StoreNode node, String... arguments) {
+    private static void run(BrokerProcess node, String... arguments) {
         CliRun.at(node.bootstrap(), new byte[0], arguments).exits(0);
     }
 
@@ -160,7 +162,7 @@ class RestoredWorkScenario {
         });
     }
 
-    private static long delayLogBytes(StoreNode node) {
+    private static long delayLogBytes(BrokerProcess node) {
         return NewerBackupScenario.filesIn(node.dataDir().toFile())
                 .filter(name -> name.contains("__delayed_records") && name.endsWith(".log"))
                 .mapToLong(name -> new File(name).length())

@@ -17,11 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Dedicated controllers and brokers, with an object store.
 @MillraceOnly("nodes join and leave with commands of Millrace")
 @Tag("nightly")
+@Weight(3)
 class RolesScenario {
 
     private static final String TOKEN = "5a".repeat(32);
 
-    private final List<StoreNode> nodes = new ArrayList<>();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final Path store;
 
@@ -31,7 +32,7 @@ class RolesScenario {
 
     @AfterEach
     void stopNodes() {
-        nodes.forEach(StoreNode::close);
+        nodes.forEach(BrokerProcess::close);
     }
 
     @Test
@@ -46,7 +47,7 @@ class RolesScenario {
         node(2).run("config", "get", "process.roles", "--broker", "4");
 
         node(1).process().kill9();
-        node(3).restart();
+        node(3).killAndRestart();
         node(3).awaitReady();
         write(4);
 
@@ -68,7 +69,7 @@ class RolesScenario {
         write(1);
 
         start("controller", 1);
-        node(1).restart("--set", "process.roles.change=true");
+        node(1).killAndRestart("--set", "process.roles.change=true");
         node(1).awaitReady();
         awaitVoters(1, "2");
 
@@ -92,11 +93,11 @@ class RolesScenario {
                 Map.of("process.roles", roles, "object.store.url", store.toUri().toString());
         var origin =
                 nodes.isEmpty() ? "--new-cluster" : "--join=" + node(member).clusterAddress();
-        nodes.add(new StoreNode(settings, "--token", TOKEN, origin));
+        nodes.add(BrokerProcess.launchSecured(settings, "--token", TOKEN, origin));
         nodes.getLast().awaitReady();
     }
 
-    private StoreNode node(int id) {
+    private BrokerProcess node(int id) {
         return nodes.get(id - 1);
     }
 
@@ -126,15 +127,14 @@ class RolesScenario {
     }
 
     /// Refused until the node has noticed that the quorum is gone.
-    private static boolean recover(StoreNode node) {
-        var command = List.of(
-                Millrace.launcher().toString(),
+    private static boolean recover(BrokerProcess node) {
+        try (var process = Millrace.spawn(
+                node.dataDir(),
                 "cluster",
                 "recover",
                 "--yes",
                 "--data",
-                node.dataDir().toString());
-        try (var process = ChildProcess.start("recover", node.dataDir(), command, new Millrace().environment())) {
+                node.dataDir().toString())) {
             return process.awaitExit(Await.DEFAULT_TIMEOUT) == 0;
         }
     }

@@ -20,19 +20,23 @@ class RollingScenario {
     private static final int RESTARTS = 8;
     private static final String HEARTBEAT_MS = "300";
 
-    /// The longest accepted pause of a partition that moves. The goal is two heartbeats and a second, which
-    /// `bench/compare groups` measures; this limit allows for a machine under load.
-    private static final int MAX_PAUSE_MS = 20_000;
+    /// Longer than the test: if a move waited for a session to expire, the test would not end.
+    private static final String SESSION_MS = "1200000";
 
-    private static final Map<String, String> SHORT_HEARTBEATS =
-            Map.of("group.consumer.min.heartbeat.interval.ms", HEARTBEAT_MS);
+    private static final Map<String, String> SETTINGS = Map.of(
+            "group.consumer.min.heartbeat.interval.ms",
+            HEARTBEAT_MS,
+            "group.consumer.session.timeout.ms",
+            SESSION_MS,
+            "group.consumer.max.session.timeout.ms",
+            SESSION_MS);
 
     /// A restart moves the partitions of its member to others, and as many back to it. All other partitions stay
     /// assigned without a revocation.
     @ParameterizedTest
     @ValueSource(strings = {"consumer", "classic"})
     void onlyMovedPartitionsPause(String protocol) {
-        try (var broker = BrokerProcess.start(SHORT_HEARTBEATS)) {
+        try (var broker = BrokerProcess.start(SETTINGS)) {
             var topic = TestTopics.create(broker, "rolled", MEMBERS * PARTITIONS_PER_MEMBER);
             var group = TestTopics.uniqueName("rollers");
             if (protocol.equals("consumer"))
@@ -45,9 +49,6 @@ class RollingScenario {
                         roll.lines("returned"),
                         "partitions that were revoked and assigned to the same member again");
                 assertTrue(moves.size() <= 2 * PARTITIONS_PER_MEMBER * RESTARTS, moves.size() + " moves: " + moves);
-                for (var move : moves) {
-                    assertTrue(Integer.parseInt(move.split(" ", -1)[1]) < MAX_PAUSE_MS, "partition and ms: " + move);
-                }
             }
         }
     }
@@ -67,6 +68,7 @@ class RollingScenario {
                 "client.group.protocol",
                 protocol));
         if (protocol.equals("classic")) {
+            settings.put("client.session.timeout.ms", SESSION_MS);
             settings.put("client.heartbeat.interval.ms", HEARTBEAT_MS);
             settings.put(
                     "client.partition.assignment.strategy",

@@ -1,37 +1,28 @@
 package io.millrace.acceptance;
 
 import static io.millrace.acceptance.Millrace.run;
-import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CliRun;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three nodes of the previous release by the steps of `docs/upgrading.md`, while clients write and read.
 @Tag("full")
 @MillraceOnly("the releases are Millrace's")
+@Weight(3)
 class RollingUpgradeScenario {
 
-    private static final String TIMEOUT = Await.DEFAULT_TIMEOUT.toSeconds() + "s";
+    private static final int NODES = 3;
 
     @Test
-    void noRecordFailsOrIsLostRepeatedOrReordered(@TempDir Path home) throws Exception {
+    void noRecordFailsOrIsLostRepeatedOrReordered() throws Exception {
         var previous = Releases.distribution(Releases.PREVIOUS).resolve("bin/millrace");
-        try (var first = new Node(previous, home.resolve("1")).awaitReady();
-                var second = new Node(previous, home.resolve("2"), first.invitation());
-                var third = new Node(previous, home.resolve("3"), first.invitation())) {
-            var nodes = List.of(first, second.awaitReady(), third.awaitReady());
-            var bootstrap = nodes.stream().map(node -> node.address).collect(joining(","));
-            run(bootstrap, "cluster", "wait", "--timeout", TIMEOUT);
+        try (var cluster = Cluster.start(NODES, new Millrace(previous), Map.of())) {
+            var bootstrap = cluster.bootstrap();
             awaitSuccess(
                     bootstrap,
                     "topic",
@@ -42,12 +33,12 @@ class RollingUpgradeScenario {
                     "--if-not-exists");
             try (var traffic = new CheckedTraffic(bootstrap)) {
                 traffic.awaitProgress();
-                for (var node : nodes) {
-                    awaitNodesOfPreviousRelease(bootstrap, nodes.size() - nodes.indexOf(node));
-                    run(bootstrap, "cluster", "wait", "--timeout", TIMEOUT);
-                    node.stop();
+                for (int id = 1; id <= NODES; id++) {
+                    awaitNodesOfPreviousRelease(bootstrap, NODES + 1 - id);
+                    cluster.awaitHealthy();
+                    cluster.stop(id);
                     traffic.awaitProgress();
-                    node.restart(Millrace.launcher());
+                    cluster.node(id).upgrade();
                     // A node of the new release must also lead followers of the previous release.
                     awaitSuccess(bootstrap, "topic", "elect-leaders");
                     traffic.awaitProgress();
@@ -79,55 +70,5 @@ class RollingUpgradeScenario {
             System.err.print(run.err());
             return run.exitCode() == 0 ? Optional.of(run.out()) : Optional.empty();
         });
-    }
-
-    /// A node that can be restarted with another release. It has only settings that both releases know.
-    private static final class Node implements AutoCloseable {
-
-        private final String address = "127.0.0.1:" + Ports.free();
-        private final String clusterAddress = "127.0.0.1:" + Ports.free();
-        private final Path home;
-        private ChildProcess process;
-
-        Node(Path launcher, Path home, String... options) throws IOException {
-            this.home = Files.createDirectory(home);
-            process = spawn(launcher, options);
-        }
-
-        private ChildProcess spawn(Path launcher, String... options) {
-            var command = new ArrayList<>(List.of(launcher.toString(), "start", "--http", "off"));
-            command.addAll(List.of("--listen", address, "--cluster", clusterAddress));
-            command.addAll(List.of("--set", "offsets.topic.num.partitions=1"));
-            command.addAll(List.of("--set", "group.initial.rebalance.delay.ms=0"));
-            command.addAll(List.of(options));
-            var environment = new HashMap<>(new Millrace().environment());
-            if (!launcher.equals(Millrace.launcher())) environment.putAll(Releases.ENVIRONMENT);
-            return ChildProcess.start("node " + address, home, command, environment);
-        }
-
-        Node awaitReady() {
-            process.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("is ready")));
-            return this;
-        }
-
-        String[] invitation() throws IOException {
-            var token = Files.readAllLines(home.resolve("data/cluster.key")).getFirst();
-            return new String[] {"--join", clusterAddress, "--token", token};
-        }
-
-        void stop() {
-            process.terminate();
-            process.awaitExit(Await.DEFAULT_TIMEOUT);
-        }
-
-        void restart(Path launcher) {
-            process = spawn(launcher);
-            awaitReady();
-        }
-
-        @Override
-        public void close() {
-            process.close();
-        }
     }
 }

@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 /// Registers schemas at all nodes of a cluster, and kills the node that appends them.
 @MillraceOnly("Kafka has no schema registry")
 @Tag("full")
+@Weight(3)
 class SchemaClusterScenario {
 
     private static final int NODES = 3;
     private static final int SCHEMAS_AFTER_KILL = 10;
 
-    private static int leader(DevCluster cluster) {
+    private static int leader(Cluster cluster) {
         try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             var topic = admin.describeTopics(List.of("_schemas"))
                     .allTopicNames()
@@ -46,7 +47,7 @@ class SchemaClusterScenario {
 
     @Test
     void noSchemaIsLostAndNoIdIsGivenTwiceWhenTheWriterIsKilled() throws Exception {
-        try (var cluster = DevCluster.start(NODES)) {
+        try (var cluster = Cluster.start(NODES)) {
             var ids = new ConcurrentHashMap<String, Integer>();
             var failures = new ConcurrentLinkedQueue<String>();
             var isStopping = new AtomicBoolean();
@@ -85,7 +86,7 @@ class SchemaClusterScenario {
 
     /// Returns whether that succeeded: only the killed node may refuse.
     private static boolean register(
-            DevCluster cluster, int node, String name, Map<String, Integer> ids, Queue<String> failures) {
+            Cluster cluster, int node, String name, Map<String, Integer> ids, Queue<String> failures) {
         var versions = cluster.httpUri(node, "/subjects/%s/versions".formatted(name));
         try {
             var response = SchemaRequests.register(

@@ -185,7 +185,7 @@ class ShareConsumerScenario {
         TestTopics.setGroupConfig(broker, group, "share.record.lock.duration.ms", "3600000");
         produce(topic, 0, 10);
         var arguments = Map.of("topic", topic, "group", group);
-        try (var killed = JavaClient.V4_4.start("ShareConsumeProgram", broker, arguments);
+        try (var killed = JavaClient.V4_4.startProcess("ShareConsumeProgram", broker, arguments);
                 var a = member(group, topic);
                 var b = member(group, topic)) {
             killed.awaitLine("holds");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// Tests that a share group loses nothing, and gets nothing again that it has acknowledged, while nodes are
 /// killed. Each node leads partitions of the topic, and coordinates the state of others.
 @Tag("full")
+@Weight(3)
 class ShareFailoverScenario {
 
     private static final int PARTITIONS = 6;
@@ -40,7 +41,7 @@ class ShareFailoverScenario {
     /// Has the records of [#TOPIC] with the header `kind=job`.
     private static final String VIEW = "real-jobs";
 
-    private static KafkaShareConsumer<String, String> member(DevCluster cluster, String topic) {
+    private static KafkaShareConsumer<String, String> member(Cluster cluster, String topic) {
         var settings = Map.<String, Object>of(
                 "bootstrap.servers",
                 cluster.bootstrap(),
@@ -55,7 +56,7 @@ class ShareFailoverScenario {
         return member;
     }
 
-    private static void createTopic(DevCluster cluster) {
+    private static void createTopic(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             var topic = new NewTopic(TOPIC, PARTITIONS, (short) 3);
             TestTopics.get(admin.createTopics(List.of(topic)).all());
@@ -67,7 +68,7 @@ class ShareFailoverScenario {
         }
     }
 
-    private static void produce(DevCluster cluster, String topic, List<String> values) {
+    private static void produce(Cluster cluster, String topic, List<String> values) {
         var settings = Map.<String, Object>of("bootstrap.servers", cluster.bootstrap());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < values.size(); i++) {
@@ -95,7 +96,7 @@ class ShareFailoverScenario {
 
     @Test
     void acknowledgedRecordsStayAcknowledgedWhileNodesAreKilled() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             createTopic(cluster);
             killNodes(cluster, TOPIC);
         }
@@ -105,7 +106,7 @@ class ShareFailoverScenario {
     @Test
     @MillraceOnly("Kafka has no views")
     void theSameHoldsForAView() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             createTopic(cluster);
             try (var admin = TestTopics.admin(cluster.bootstrap())) {
                 var view = new NewTopic(VIEW, Optional.empty(), Optional.empty())
@@ -117,7 +118,7 @@ class ShareFailoverScenario {
     }
 
     /// @param topic the group consumes it
-    private static void killNodes(DevCluster cluster, String topic) {
+    private static void killNodes(Cluster cluster, String topic) {
         var records = IntStream.range(0, RECORDS).mapToObj(i -> "r" + i).toList();
         produce(cluster, topic, records);
         var done = new TreeSet<String>();

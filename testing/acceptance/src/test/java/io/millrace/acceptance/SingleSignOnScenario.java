@@ -28,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Execution(ExecutionMode.SAME_THREAD)
+@Weight(4)
 class SingleSignOnScenario {
 
     private static final String SIGN_ON = "Log in with single sign-on";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Weight(2)
 class SourceLoginScenario {
 
     private static final Duration SESSION = Duration.ofSeconds(2);

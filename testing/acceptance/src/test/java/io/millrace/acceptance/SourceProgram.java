@@ -27,10 +27,7 @@ record SourceProgram(Path source, Path jars, boolean isCompiledOnce) {
     }
 
     ChildProcess start(List<String> arguments, Map<String, String> environment) {
-        var command = new ArrayList<>(List.of(JavaHome.java(), "-Xmx256m", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"));
-        command.addAll(
-                List.of("--sun-misc-unsafe-memory-access=allow", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
+        var command = JavaHome.quickJava("-Xmx256m");
         if (isCompiledOnce)
             command.addAll(
                     List.of("-cp", CLASSES.computeIfAbsent(this, SourceProgram::compile) + ":" + jars + "/*", name()));

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class StartStopScenario {
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
-
-    /// SIGTERM ends the broker soon, with exit code 0 or 143 (128 + SIGTERM), and no record is lost.
+    /// SIGTERM ends the broker, with exit code 0 or 143 (128 + SIGTERM), and no record is lost.
     @Test
     void sigtermStopsTheBrokerCleanly() throws Exception {
         try (var broker = BrokerProcess.start(Map.of())) {
@@ -35,7 +32,7 @@ class StartStopScenario {
                                 .errorCode());
             }
             broker.process().terminate();
-            int code = broker.process().awaitExit(STOP_TIMEOUT);
+            int code = broker.process().awaitExit(Await.DEFAULT_TIMEOUT);
             assertTrue(Set.of(0, 143).contains(code), "exit code " + code);
             broker.restart();
             assertEquals(1, TestTopics.readAll(broker, topic).size());
@@ -181,14 +178,14 @@ class StartStopScenario {
     @MillraceOnly("Kafka has no such launcher")
     void helpNamesEveryFlag() {
         var general = millrace("--help");
-        assertEquals(0, general.awaitExit(STOP_TIMEOUT));
+        assertEquals(0, general.awaitExit(Await.DEFAULT_TIMEOUT));
         var commands = String.join("\n", general.lines());
         for (var command : List.of(
                 "start", "topic", "produce", "consume", "group", "cluster", "config", "log", "version", "prepare")) {
             assertTrue(commands.contains(command), command + " is not in\n" + commands);
         }
         var start = start("--help");
-        assertEquals(0, start.awaitExit(STOP_TIMEOUT));
+        assertEquals(0, start.awaitExit(Await.DEFAULT_TIMEOUT));
         var flags = String.join("\n", start.lines());
         for (var flag : List.of("--data", "--listen", "--http", "--config", "--set", "--insecure", "--help")) {
             assertTrue(flags.contains(flag), flag + " is not in\n" + flags);
@@ -227,7 +224,7 @@ class StartStopScenario {
                         TestTopics.get(made.config("t")).get("retention.ms").value());
             }
             broker.terminate();
-            broker.awaitExit(STOP_TIMEOUT);
+            broker.awaitExit(Await.DEFAULT_TIMEOUT);
         } finally {
             TempDirectories.delete(directory);
         }
@@ -282,11 +279,11 @@ class StartStopScenario {
                 "millrace " + String.join(" ", arguments), Path.of("."), command, new Millrace().environment());
     }
 
-    /// The process ends soon with an exit code other than 0 and one error message, which contains `what`, and
+    /// The process ends with an exit code other than 0 and one error message, which contains `what`, and
     /// prints no stack trace.
     private static void assertRefused(ChildProcess start, String what) {
         try (start) {
-            int code = start.awaitExit(STOP_TIMEOUT);
+            int code = start.awaitExit(Await.DEFAULT_TIMEOUT);
             assertNotEquals(0, code, start::transcript);
             var messages = start.errorLines().stream()
                     .filter(line -> line.startsWith("millrace: "))

@@ -23,11 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// What relies on the object store of a cluster: a read-only cluster, a mirror, and the last node of a quorum.
 @Tag("nightly")
 @MillraceOnly("Kafka has no restore")
+@Weight(3)
 class StoreDependentsScenario {
 
     private static final String TOKEN = "ab".repeat(32);
 
-    private final List<StoreNode> nodes = new ArrayList<>();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
     private final Path directory;
     private final String url;
 
@@ -38,7 +39,7 @@ class StoreDependentsScenario {
 
     @AfterEach
     void stop() {
-        nodes.forEach(StoreNode::close);
+        nodes.forEach(BrokerProcess::close);
     }
 
     @Test
@@ -61,7 +62,7 @@ class StoreDependentsScenario {
                         .statusCode());
     }
 
-    private static String receive(StoreNode node) throws IOException {
+    private static String receive(BrokerProcess node) throws IOException {
         return SchemaRequests.post(
                         node.httpUri("/api/v1/share-groups/workers/receive"),
                         "{\"topics\":[\"jobs\"],\"max\":10,\"wait_ms\":20000,\"lock_ms\":3600000}")
@@ -188,7 +189,7 @@ class StoreDependentsScenario {
         second.run("storage", "flush");
         second.close();
         third.close();
-        survivor.restart();
+        survivor.killAndRestart();
 
         var recover = List.of(
                 Millrace.launcher().toString(),
@@ -206,7 +207,7 @@ class StoreDependentsScenario {
         assertEquals(List.of("known", "missed"), survivor.awaitReady().values("orders"));
     }
 
-    private StoreNode restore(Path store) throws IOException {
+    private BrokerProcess restore(Path store) throws IOException {
         return start("--restore-from", "file://" + store, "--take-over=" + owner(store));
     }
 
@@ -214,7 +215,7 @@ class StoreDependentsScenario {
         return Files.readString(store.resolve("cluster")).strip();
     }
 
-    private static boolean hasNoLag(StoreNode mirror) throws IOException {
+    private static boolean hasNoLag(BrokerProcess mirror) throws IOException {
         return get(mirror, "/metrics").contains("millrace_link_lag_records{link=\"east\"} 0");
     }
 
@@ -222,12 +223,12 @@ class StoreDependentsScenario {
         return "file://" + Files.createDirectory(directory.resolve(name));
     }
 
-    private StoreNode start(String... options) {
-        nodes.add(new StoreNode(Map.of("object.store.max.loss.ms", "3000"), options));
+    private BrokerProcess start(String... options) {
+        nodes.add(BrokerProcess.launchSecured(Map.of("object.store.max.loss.ms", "3000"), options));
         return nodes.getLast().awaitReady();
     }
 
-    private static void awaitOnlyInStore(StoreNode node, TopicPartition partition, long end) {
+    private static void awaitOnlyInStore(BrokerProcess node, TopicPartition partition, long end) {
         try (var admin = node.admin()) {
             Await.until(
                     "no local records",
@@ -239,16 +240,16 @@ class StoreDependentsScenario {
         }
     }
 
-    private static void awaitValues(StoreNode node, String topic, String... values) {
+    private static void awaitValues(BrokerProcess node, String topic, String... values) {
         Await.until(topic + " has " + List.of(values), () -> node.values(topic).equals(List.of(values)));
     }
 
-    private static int register(StoreNode node, String type) throws IOException {
+    private static int register(BrokerProcess node, String type) throws IOException {
         return SchemaRequests.id(
                 SchemaRequests.register(node.httpUri("/subjects/" + type + "/versions"), '"' + type + '"'));
     }
 
-    private static String get(StoreNode node, String path) throws IOException {
+    private static String get(BrokerProcess node, String path) throws IOException {
         return SchemaRequests.get(node.httpUri(path)).body();
     }
 }

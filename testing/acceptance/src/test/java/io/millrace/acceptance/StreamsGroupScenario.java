@@ -22,8 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka Streams with `group.protocol=streams` joins, repartitions and counts in windows exactly once,
 /// while a member and the coordinator are killed.
-@MillraceOnly("Kafka has no millrace dev")
+@MillraceOnly("the tests start Kafka only as a single node")
 @Tag("full")
+@Weight(4)
 class StreamsGroupScenario {
 
     private static final String GROUP = "paid-orders";
@@ -40,7 +41,7 @@ class StreamsGroupScenario {
 
     @Test
     void everyPaidOrderIsCountedOnce(@TempDir Path state) {
-        try (var cluster = DevCluster.start(3);
+        try (var cluster = Cluster.start(3);
                 var admin = TestTopics.admin(cluster.bootstrap())) {
             var topics = List.of(
                     new NewTopic("orders", 2, (short) 3),
@@ -96,12 +97,12 @@ class StreamsGroupScenario {
         }
     }
 
-    private static ChildProcess start(DevCluster cluster, Path state) {
+    private static ChildProcess start(Cluster cluster, Path state) {
         return PAID_ORDERS.start(List.of(cluster.bootstrap(), state.toString()), Map.of());
     }
 
     /// Writes orders and payments, and returns while the application is busy with them.
-    private void orderUntilCounting(DevCluster cluster, ChildProcess application) {
+    private void orderUntilCounting(Cluster cluster, ChildProcess application) {
         int before = application.lines("counted").size();
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
@@ -132,7 +133,7 @@ class StreamsGroupScenario {
     }
 
     /// Saves the wait for the session timeout of a killed process.
-    private static void remove(DevCluster cluster, Admin admin, String process) {
+    private static void remove(Cluster cluster, Admin admin, String process) {
         for (var member : describe(admin).members()) {
             var instance = member.instanceId().orElseThrow();
             if (instance.startsWith(process)) cluster.run("group", "remove-members", GROUP, instance, "--yes");
@@ -144,7 +145,7 @@ class StreamsGroupScenario {
                 TestTopics.get(admin.describeStreamsGroups(List.of(GROUP)).all()), GROUP);
     }
 
-    private static void assertShown(DevCluster cluster) {
+    private static void assertShown(Cluster cluster) {
         var text = Millrace.run(cluster.bootstrap(), "group", "describe", GROUP);
 
         assertLine(text, "type +streams");
@@ -159,7 +160,7 @@ class StreamsGroupScenario {
         assertEquals(1, group.at("/members/0/partitions/orders").size(), group::toString);
     }
 
-    private static void awaitLagMetric(DevCluster cluster, int coordinator) {
+    private static void awaitLagMetric(Cluster cluster, int coordinator) {
         Await.until(
                 "the lag metric",
                 () -> ClusterScenario.metrics(cluster, coordinator)
@@ -167,7 +168,7 @@ class StreamsGroupScenario {
     }
 
     /// @param pairs the arguments of `kafka-streams-groups`, each followed by a pattern for a line of its output
-    private static void assertKafkaTool(DevCluster cluster, String... pairs) {
+    private static void assertKafkaTool(Cluster cluster, String... pairs) {
         var commands = IntStream.range(0, pairs.length / 2)
                 .mapToObj(i -> "streams.StreamsGroupCommand " + pairs[2 * i])
                 .toList();

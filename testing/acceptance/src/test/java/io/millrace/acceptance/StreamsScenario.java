@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 
 /// Kafka Streams counts words on a three-node cluster with `exactly_once_v2`, while the program and a node are
 /// killed.
-@MillraceOnly("Kafka has no millrace dev")
+@MillraceOnly("the tests start Kafka only as a single node")
 @Tag("full")
+@Weight(4)
 class StreamsScenario {
 
     private static final String LINES = "lines";
@@ -38,7 +39,7 @@ class StreamsScenario {
     @Test
     void everyWordIsCountedOnce() {
         var state = TempDirectories.createTemporary("streams");
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             create(cluster);
             try (var writer = write(cluster)) {
                 try (var first = count(cluster, state)) {
@@ -65,23 +66,23 @@ class StreamsScenario {
         }
     }
 
-    private static void create(DevCluster cluster) {
+    private static void create(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             var topics = List.of(new NewTopic(LINES, 2, (short) 3), new NewTopic(COUNTS, 2, (short) 3));
             TestTopics.get(admin.createTopics(topics).all());
         }
     }
 
-    private static ChildProcess write(DevCluster cluster) {
+    private static ChildProcess write(Cluster cluster) {
         var settings = Map.of("topic", LINES, "plain", "true", "value", "" + LINE_BYTES, "rate", LINES_PER_SECOND);
         return JavaClient.V4_4.start("ProduceProgram", cluster.bootstrap(), settings);
     }
 
-    private static ChildProcess count(DevCluster cluster, Path state) {
+    private static ChildProcess count(Cluster cluster, Path state) {
         return WORD_COUNT.start(List.of(cluster.bootstrap(), LINES, COUNTS, state.toString()), Map.of());
     }
 
-    private static int coordinator(DevCluster cluster) {
+    private static int coordinator(Cluster cluster) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
             var groups =
                     TestTopics.get(admin.describeConsumerGroups(List.of(GROUP)).all());
@@ -96,7 +97,7 @@ class StreamsScenario {
     }
 
     /// For each word the counts are 1, 2, 3 and so on, up to its number of occurrences in the first `lines` lines.
-    private static void assertCounts(DevCluster cluster, int lines) {
+    private static void assertCounts(Cluster cluster, int lines) {
         var occurrences = new TreeMap<String, Long>();
         for (int seq = 0; seq < lines; seq++) {
             for (var word : line(seq).split("\\W+", 0)) occurrences.merge(word, 1L, Long::sum);

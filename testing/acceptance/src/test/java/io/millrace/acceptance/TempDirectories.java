@@ -36,6 +36,12 @@ final class TempDirectories {
         }
     }
 
+    static void copy(Path from, Path to) {
+        try (var cp = ChildProcess.start("cp", from, List.of("cp", "-a", ".", to.toString()))) {
+            cp.awaitSuccess();
+        }
+    }
+
     /// All files and directories below `directory` whose names have this ending, sorted.
     static List<Path> find(Path directory, String ending) {
         try (var files = Files.walk(directory)) {

@@ -27,10 +27,7 @@ final class TenantBroker implements AutoCloseable {
     /// @param proxy turns the port of the listener for users into the port that it advertises
     TenantBroker(Map<String, String> more, IntUnaryOperator proxy) {
         var settings = new HashMap<>(more);
-        settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-        settings.put("super.users", "User:ANONYMOUS");
-        settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,DETOUR:SASL_PLAINTEXT");
-        settings.put("http.anonymous.ok", "true");
+        settings.putAll(BrokerSetup.ACCESS_CONTROL);
         int logins = Ports.free();
         process = BrokerProcess.start(settings, new BrokerSetup.Detour(logins, proxy.applyAsInt(logins)));
         api = HttpApi.of(process);

@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -139,12 +140,20 @@ final class TestTopics {
         return readAll(bootstrap, topic, "read_committed");
     }
 
+    /// The committed values of a topic.
+    static List<String> values(String bootstrap, String topic) {
+        return readCommitted(bootstrap, topic).stream()
+                .map(record -> new String(record.value(), StandardCharsets.UTF_8))
+                .toList();
+    }
+
     private static List<ConsumerRecord<byte[], byte[]>> readAll(String bootstrap, String topic, String isolation) {
         var ends = endOffsets(bootstrap, topic);
         var settings = new Properties();
         settings.put("bootstrap.servers", bootstrap);
         settings.put("auto.offset.reset", "earliest");
         settings.put("isolation.level", isolation);
+        settings.put("fetch.max.wait.ms", "20"); // closing waits for the last fetch
         var records = new java.util.ArrayList<ConsumerRecord<byte[], byte[]>>();
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             var partitions = ends.keySet().stream()

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// One node with a bucket: every reader gets the same records from the store as from the disk.
 @MillraceOnly("Kafka needs a plugin for an object store")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Weight(2)
 class TieringScenario {
 
     private static final int RECORDS = 3 * SEGMENT_RECORDS;

@@ -63,7 +63,7 @@ class TlsScenario {
             Await.until("the new certificate", () -> broker.transcript().contains("use the changed certificates"));
             assertEquals(RECORDS, consume(address, "TLSv1.3", "over-TLSv1.2").size());
             broker.terminate();
-            broker.awaitExit(Duration.ofSeconds(20));
+            broker.awaitExit(Await.DEFAULT_TIMEOUT);
         }
     }
 
@@ -78,8 +78,7 @@ class TlsScenario {
                 ssl.keystore.password=%s
                 """.formatted(
                         address, directory.resolve("data"), directory.resolve("server.p12"), PASSWORD));
-        var command = List.of(Millrace.launcher().toString(), "start", "--config", settings.toString());
-        return ChildProcess.start("millrace start", directory, command, new Millrace().environment());
+        return Millrace.spawn(directory, "start", "--config", settings.toString());
     }
 
     private void assertUnusableKeyStoreIsRefused(String address) throws Exception {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Consumers of a view in a cluster: one reads from the leader, and one from a follower in its rack.
 @MillraceOnly("Kafka has no views")
 @Tag("full")
+@Weight(3)
 class ViewClusterScenario {
 
     private static final TopicPartition VIEW = new TopicPartition("orders.even", 0);
@@ -76,7 +77,7 @@ class ViewClusterScenario {
 
     @Test
     void everyMatchingRecordIsReadOnceAlthoughTheLeaderIsKilled() {
-        try (var cluster = DevCluster.start(3)) {
+        try (var cluster = Cluster.start(3)) {
             var bootstrap = cluster.bootstrap();
             cluster.stop(FOLLOWER);
             cluster.restart(FOLLOWER, "--rack", RACK);

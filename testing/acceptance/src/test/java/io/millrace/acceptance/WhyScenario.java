@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Stages each cause that `millrace why` names with real clients, and runs the command that it suggests.
 @MillraceOnly("Kafka has no such command")
 @Tag("full")
+@Weight(2)
 class WhyScenario {
 
     private static final String GROUPS = "consumer-groups/";
@@ -405,7 +406,7 @@ class WhyScenario {
 
     @Test
     void aNodeOfThreeIsDown() throws Exception {
-        try (var cluster = DevCluster.start(3);
+        try (var cluster = Cluster.start(3);
                 var admin = TestTopics.admin(cluster.bootstrap())) {
             var ofCluster = new Diagnoses(HttpApi.of(cluster, 1), cluster.bootstrap());
             admin.createTopics(List.of(

@@ -9,7 +9,7 @@
 /// - **Runs** after the distribution is packaged: all classes named `...Scenario`. `mvn verify` leaves out those
 ///   with the tags `full` and `nightly`; only those may use other programs than Java ([Programs]).
 /// - **Runs against Apache Kafka 4.4.0 as well**, to check the expectations of the scenarios:
-///   `mvn verify -Pfull -pl :acceptance -am -Dacceptance.peer=kafka -Dacceptance.kafka.lib=<directory of its jars>`.
+///   `testing/test-module acceptance -Pfull -Dacceptance.peer=kafka -Dacceptance.kafka.lib=<directory of its jars>`.
 ///   [MillraceOnly] marks what Kafka does not have or does differently.
 ///
 /// Read [BrokerProcess] first, then any scenario. Tests do not sleep: [Await] polls for conditions.

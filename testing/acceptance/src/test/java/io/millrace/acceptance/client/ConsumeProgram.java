@@ -2,7 +2,9 @@ package io.millrace.acceptance.client;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,11 +37,13 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class ConsumeProgram {
 
     private final KafkaConsumer<byte[], byte[]> consumer;
+    private final PrintStream out;
     private final boolean commitsEachPoll;
     private final Queue<String> commands = new ConcurrentLinkedQueue<>();
     private Set<TopicPartition> lastAssignment = Set.of();
 
-    private ConsumeProgram(Args args) {
+    private ConsumeProgram(Args args, PrintStream out) {
+        this.out = out;
         var settings = args.clientSettings();
         settings.put("group.id", args.text("group"));
         settings.put("enable.auto.commit", "false");
@@ -49,12 +53,12 @@ public final class ConsumeProgram {
         var listener = new ConsumerRebalanceListener() {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-                System.out.println("assigned " + partitionNumbers(partitions));
+                out.println("assigned " + partitionNumbers(partitions));
             }
 
             @Override
             public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-                System.out.println("revoked " + partitionNumbers(partitions));
+                out.println("revoked " + partitionNumbers(partitions));
             }
         };
         var pattern = args.text("pattern", "");
@@ -70,14 +74,19 @@ public final class ConsumeProgram {
     }
 
     public static void main(String[] arguments) {
-        var program = new ConsumeProgram(new Args(arguments));
-        var reader = new Thread(program::readCommands);
-        reader.setDaemon(true);
-        reader.start();
-        System.exit(program.run());
+        System.exit(run(arguments, System.in, System.out));
     }
 
-    private int run() {
+    /// Returns the exit code.
+    public static int run(String[] arguments, InputStream in, PrintStream out) {
+        var program = new ConsumeProgram(new Args(arguments), out);
+        var reader = new Thread(() -> program.readCommands(in));
+        reader.setDaemon(true);
+        reader.start();
+        return program.consume();
+    }
+
+    private int consume() {
         try (consumer) {
             while (true) {
                 poll();
@@ -86,11 +95,11 @@ public final class ConsumeProgram {
                 if ("commit".equals(command)) commit();
             }
         } catch (KafkaException e) {
-            System.out.println("failed " + e.getClass().getSimpleName());
+            out.println("failed " + e.getClass().getSimpleName());
             e.printStackTrace();
             return 1;
         }
-        System.out.println("closed");
+        out.println("closed");
         return 0;
     }
 
@@ -98,13 +107,13 @@ public final class ConsumeProgram {
         var records = consumer.poll(Duration.ofMillis(50));
         for (var record : records) {
             var key = record.key() == null ? "-" : new String(record.key(), StandardCharsets.UTF_8);
-            System.out.println("record " + record.partition() + " " + record.offset() + " " + Payload.seq(record) + " "
-                    + key + " " + Payload.check(record));
+            out.println("record " + record.partition() + " " + record.offset() + " " + Payload.seq(record) + " " + key
+                    + " " + Payload.check(record));
         }
         var now = Set.copyOf(consumer.assignment());
         if (!now.equals(lastAssignment)) {
             lastAssignment = now;
-            System.out.println("owns " + partitionNumbers(now));
+            out.println("owns " + partitionNumbers(now));
         }
         if (commitsEachPoll && !records.isEmpty()) commit();
     }
@@ -116,20 +125,20 @@ public final class ConsumeProgram {
         }
         try {
             consumer.commitSync(offsets);
-            System.out.println("committed "
+            out.println("committed "
                     + offsets.entrySet().stream()
                             .map(entry -> entry.getKey().partition() + "="
                                     + entry.getValue().offset())
                             .sorted()
                             .collect(Collectors.joining(",")));
         } catch (KafkaException e) {
-            System.out.println("commit-failed " + e.getClass().getSimpleName());
+            out.println("commit-failed " + e.getClass().getSimpleName());
         }
     }
 
-    private void readCommands() {
-        try (var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            for (String line = in.readLine(); line != null; line = in.readLine()) commands.add(line);
+    private void readCommands(InputStream in) {
+        try (var lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) commands.add(line);
         } catch (IOException e) {
             System.err.println("standard input: " + e);
         }

@@ -1,0 +1,134 @@
+package io.millrace.acceptance;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/// Several [BrokerProcess]es in one cluster, by their node ids. Topics are created automatically.
+final class Cluster implements AutoCloseable {
+
+    /// Internal topics have few partitions, and members of groups get their assignments soon.
+    private static final Map<String, String> SETTINGS = Map.of(
+            "auto.create.topics.enable", "true",
+            "transaction.state.log.num.partitions", "3",
+            "share.coordinator.state.topic.num.partitions", "3",
+            "group.share.heartbeat.interval.ms", "1000",
+            "group.share.min.heartbeat.interval.ms", "1000",
+            "group.streams.heartbeat.interval.ms", "1000",
+            "group.streams.min.heartbeat.interval.ms", "1000");
+
+    private final Millrace release;
+    private final Map<String, String> settings = new HashMap<>(SETTINGS);
+    private final Path home = TempDirectories.createTemporary("cluster");
+    private final List<BrokerProcess> nodes = new ArrayList<>();
+
+    private Cluster(Millrace release, Map<String, String> more) {
+        this.release = release;
+        settings.putAll(more);
+    }
+
+    /// Returns when clients can connect to all nodes, and any node may be killed.
+    static Cluster start(int size) {
+        return start(size, new Millrace(), Map.of());
+    }
+
+    /// Starts a cluster that fences no node for being slow, for tests that inject no fault.
+    static Cluster startWithoutFailover(int size) {
+        return start(size, new Millrace(), Map.of("cluster.session.timeout.ms", "60000"));
+    }
+
+    static Cluster start(int size, Millrace release, Map<String, String> settings) {
+        var cluster = new Cluster(release, settings);
+        try {
+            // Ids follow the order of joining, and a node lets no other join before it has its own id.
+            var token = (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "");
+            cluster.launch("--token", token, "--new-cluster");
+            while (cluster.nodes.size() < size)
+                cluster.launch(
+                        "--token", token, "--join", cluster.nodes.getLast().clusterAddress());
+            cluster.nodes.forEach(BrokerProcess::awaitReady);
+            cluster.awaitHealthy();
+            return cluster;
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private BrokerProcess launch(String... firstOptions) {
+        var setup = BrokerSetup.in(home.resolve("node-" + (nodes.size() + 1)), settings, BrokerSetup.Detour.NONE);
+        nodes.add(BrokerProcess.launch(release, setup, List.of(), firstOptions));
+        return nodes.getLast();
+    }
+
+    /// Starts one more node, and waits until the cluster is healthy.
+    void join() {
+        joinWithoutWaiting();
+        awaitHealthy();
+    }
+
+    /// Starts one more node, and waits only until that node is ready.
+    void joinWithoutWaiting() {
+        launch(node(1).invitation().toArray(String[]::new)).awaitReady();
+    }
+
+    /// Waits until all nodes are up, and all voters and replicas in sync.
+    void awaitHealthy() {
+        run("cluster", "wait", "--timeout", Await.DEFAULT_TIMEOUT.toSeconds() + "s");
+    }
+
+    BrokerProcess node(int id) {
+        return nodes.get(id - 1);
+    }
+
+    /// The addresses of all nodes.
+    String bootstrap() {
+        return nodes.stream().map(BrokerProcess::bootstrap).collect(Collectors.joining(","));
+    }
+
+    /// The directory that has the files of all nodes.
+    Path home() {
+        return home;
+    }
+
+    URI httpUri(int id, String path) {
+        return node(id).httpUri(path);
+    }
+
+    Path dataDir(int id) {
+        return node(id).dataDir();
+    }
+
+    void kill9(int id) {
+        node(id).kill9();
+    }
+
+    void stop(int id) {
+        node(id).terminate();
+    }
+
+    /// Starts a stopped node, and does not wait: it may need other nodes to become ready.
+    void restart(int id, String... options) {
+        node(id).restartWithoutWaiting(options);
+    }
+
+    void awaitReady(int id) {
+        node(id).awaitReady();
+    }
+
+    /// Runs a command of `bin/millrace`, which must succeed.
+    void run(String... arguments) {
+        Millrace.run(bootstrap(), arguments);
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(BrokerProcess::close);
+        TempDirectories.delete(home);
+    }
+}
