@@ -56,7 +56,16 @@ class HttpUsersScenario {
             admin.expect(200, "DELETE", "users/billing", "");
             admin.expect(404, "DELETE", "users/billing", "");
             aclsOutliveTheirUserUnlessAsked(admin);
+            anAdministratorCannotDeleteItselfHalfway(broker, admin);
         }
+    }
+
+    private static void anAdministratorCannotDeleteItselfHalfway(BrokerProcess broker, HttpApi admin) {
+        admin.expect(201, "POST", "users", "{\"name\": \"ops\", \"password\": \"a long password\"}");
+        broker.run("acl", "allow", "ops", "administrator");
+        var acls = admin.get("acls");
+        admin.as("ops", "a long password").expect(400, "DELETE", "users/ops?delete_acls=true", "");
+        assertEquals(acls, admin.get("acls"));
     }
 
     private static void aclsOutliveTheirUserUnlessAsked(HttpApi admin) {

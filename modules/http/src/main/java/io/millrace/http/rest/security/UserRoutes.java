@@ -62,6 +62,12 @@ public final class UserRoutes {
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var name = request.parameter("user");
         boolean deletesAcls = request.flag("delete_acls", false);
+        if (deletesAcls && request.kafka().user().equals("User:" + name))
+            throw Problem.of(
+                    400,
+                    "own ACLs",
+                    "a user cannot delete itself with its ACLs: it would lose the permission to finish",
+                    "ask another administrator, or leave out delete_acls");
         var users = Users.read(request.kafka());
         var acls = Acls.readIfEnabled(request.kafka()).stream()
                 .filter(acl -> acl.principal().equals("User:" + name))
