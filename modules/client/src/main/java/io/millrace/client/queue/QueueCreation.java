@@ -209,13 +209,12 @@ public final class QueueCreation {
     /// the queue may count as complete.
     private Plan keptTopic() {
         var warning =
-                "other clients may have read topic %1$s, so it keeps its replicas and its retention: finished jobs"
-                        + " stay, and unfinished jobs expire with them; if only the queue needs the records, type:"
-                        + " millrace config set retention.consumers=%1$s retention.ms=-1 cleanup.policy=delete"
-                        + " retention.bytes=-1 delivery.delay=on --topic %1$s";
-        return source.config()
-                .change(wanted.settings().topicConfig())
-                .then(new Plan(List.of(), List.of(warning.formatted(wanted.name()))));
+                ("other clients may have read topic %1$s, so it keeps its replicas and its retention: finished jobs"
+                                + " stay, and unfinished jobs expire with them; if only the queue needs the records, type:"
+                                + " millrace config set retention.consumers=%1$s retention.ms=-1 cleanup.policy=delete"
+                                + " retention.bytes=-1 delivery.delay=on --topic %1$s")
+                        .formatted(wanted.name());
+        return source.config().change(wanted.settings().topicConfig()).then(new Plan(List.of(), List.of(warning)));
     }
 
     /// Nobody has chosen the partitions of a topic that its first use has created, so they are no conflict.
