@@ -95,11 +95,6 @@
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
     <!-- Whether a module leaves its tests to testing/unit or testing/simulations: see the profile whole-build. -->
     <tests.deferred>false</tests.deferred>
-    <!-- For JVMs that only compute, and run beside tests that must answer in time. -->
-    <tests.priority></tests.priority>
-    <low.priority>
-      -XX:-PrintWarnings -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=8 -XX:VMThreadPriority=8 -XX:CompilerThreadPriority=4
-    </low.priority>
     <!-- Huge pages save a quarter of the time on a virtual machine. Only Linux knows the option. -->
     <argLine>-XX:+UseSerialGC -Xms400m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -307,7 +302,6 @@
         <tests.tier>full</tests.tier>
         <excludedGroups>nightly</excludedGroups>
         <seeds.percent>30</seeds.percent>
-        <tests.priority>${low.priority}</tests.priority>
         <cases.step>1</cases.step>
       </properties>
       <modules><module>testing/lint</module></modules>
@@ -319,7 +313,6 @@
         <tests.tier>nightly</tests.tier>
         <excludedGroups></excludedGroups>
         <seeds.percent>300</seeds.percent>
-        <tests.priority>${low.priority}</tests.priority>
         <cases.step>1</cases.step>
         <tests.jit></tests.jit>
       </properties>

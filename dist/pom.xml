@@ -133,6 +133,17 @@
 
   <profiles>
     <profile>
+      <!-- Only for the build order: tests of this and later modules measure waits, so they need an idle machine. -->
+      <id>nightly</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.millrace</groupId><artifactId>simulations</artifactId><version>${project.version}</version>
+          <type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- mvn -Ppackages package: an archive with a Java runtime, a Debian package and a container image. -->
       <id>packages</id>
       <build>

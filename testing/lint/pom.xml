@@ -77,7 +77,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{argLine} ${tests.priority}</argLine>
+          <argLine>@{argLine}</argLine>
           <!-- The class path is also that of the compiler, which needs it as a list of jars. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
         </configuration>

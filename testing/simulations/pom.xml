@@ -15,6 +15,7 @@
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <tests.deferred>false</tests.deferred>
+    <tests.priority></tests.priority>
     <argLine>-XX:+UseSerialGC -Xms2g -Xmx2g -Xmn1500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.priority}</argLine>
   </properties>
   <dependencies>
@@ -45,7 +46,16 @@
     </plugins>
   </build>
   <profiles>
-    <!-- With so many seeds, optimising the code saves more than it takes. -->
-    <profile><id>full</id><properties><tests.jit></tests.jit></properties></profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <!-- This tier runs for minutes, so it has the optimising compiler. -->
+        <tests.jit></tests.jit>
+        <!-- The simulations only compute, and run beside nodes that must answer in time. -->
+        <tests.priority>
+          -XX:-PrintWarnings -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=8 -XX:VMThreadPriority=8 -XX:CompilerThreadPriority=4
+        </tests.priority>
+      </properties>
+    </profile>
   </profiles>
 </project>

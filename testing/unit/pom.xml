@@ -74,7 +74,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- With so many seeds, optimising the code saves more than it takes. -->
+    <!-- This tier runs for minutes, so it has the optimising compiler. -->
     <profile><id>full</id><properties><tests.jit></tests.jit></properties></profile>
   </profiles>
 </project>
