@@ -29,6 +29,8 @@ final class ExitCleanup {
     }
 
     private static void cleanUp() {
+        // Waiting goes by the process id, which another process may have by now.
+        PROCESSES.removeIf(process -> !process.isAlive());
         PROCESSES.forEach(ProcessHandle::destroyForcibly);
         for (var process : PROCESSES) {
             process.onExit().join();
