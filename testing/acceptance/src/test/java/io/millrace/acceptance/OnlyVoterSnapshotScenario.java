@@ -127,7 +127,7 @@ class OnlyVoterSnapshotScenario {
                             below.toString(),
                             "-ignore_readdir_race",
                             "-maxdepth",
-                            "2",
+                            "3",
                             "-name",
                             partition + ".*-stray"))) {
                 return find.awaitSuccess().lines().stream().findFirst();
