@@ -49,6 +49,7 @@
       <groupId>io.millrace</groupId><artifactId>cli</artifactId><version>${project.version}</version>
       <type>test-jar</type><scope>test</scope>
     </dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>store</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>io.millrace</groupId><artifactId>store</artifactId><version>${project.version}</version>

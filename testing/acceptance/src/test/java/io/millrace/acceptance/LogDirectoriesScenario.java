@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.cli.CliRun;
+import io.millrace.cli.command.ExitCode;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +60,14 @@ class LogDirectoriesScenario {
         var disk = first.resolveSibling(second.getFileName() + "-disk");
         var mountPoint = first.resolveSibling(second.getFileName() + "-mount-point");
         try (var broker = BrokerProcess.start(Map.of("log.dirs", first + "," + second))) {
-            produceToEach(broker, TestTopics.create(broker, "before", 4), 4);
+            var before = TestTopics.create(broker, "before", 4);
+            produceToEach(broker, before, 4);
             broker.terminate();
+            for (int partition = 0; partition < 4; partition++) {
+                var name = before + "-" + partition;
+                CliRun.of("log", "verify", first.resolve(name).toString())
+                        .exits(Files.exists(second.resolve(name)) ? ExitCode.NOT_FOUND : ExitCode.OK);
+            }
             Files.move(second, disk);
             Files.createDirectory(second);
             broker.restart();

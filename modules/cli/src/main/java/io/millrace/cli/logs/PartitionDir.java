@@ -2,6 +2,7 @@ package io.millrace.cli.logs;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.model.StoredReplicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 
 /// The segment files of one partition directory.
@@ -96,27 +98,37 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
         return found;
     }
 
-    /// Whether `path` names a partition of which a data directory has no records. A partition gets its directory
-    /// with its first record, so this is also true of a partition that does not exist.
-    static boolean isEmptyPartition(Path path) throws IOException {
-        var absolute = path.toAbsolutePath().normalize();
-        var data = absolute.getParent();
+    /// Whether `path` names a replica of its data directory that has never had a record, and so has no files.
+    static boolean isEmptyPartition(Path path) throws CommandException, IOException {
+        var data = path.toAbsolutePath().normalize().getParent();
         if (data == null || !isDataDirectory(data)) return false;
-        var name = absolute.getFileName().toString();
+        var empty = new PartitionDir(path, List.of());
         boolean lacksSegments =
                 Files.isDirectory(path) ? segments(path).isEmpty() : Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
-        return PARTITION.matcher(name).matches()
-                && lacksSegments
-                && !CheckpointedOffsets.mayHaveRecords(data, name::equals);
+        if (!lacksSegments || !empty.hasExactName()) return false;
+        try {
+            if (CheckpointedOffsets.mayHaveRecords(data, empty.name()::equals)) return false;
+            var replicas = ServiceLoader.load(StoredReplicas.class).findFirst();
+            return replicas.isPresent() && replicas.get().belongsIn(data, empty.topic(), empty.number());
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.NOT_FOUND,
+                    "no log files in %s, and it is unknown whether that is an empty partition".formatted(path),
+                    "check that this user can read the data directory, and that it is intact: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    private boolean hasExactName() {
+        return PARTITION.matcher(name()).matches() && name().equals(topic() + "-" + number());
     }
 
     private static boolean isDataDirectory(Path path) {
         return Files.isRegularFile(path.resolve("meta.properties"));
     }
 
-    /// What the user is told about a partition without segments.
     String emptyNote() {
-        return name() + " has no log files here: it is empty, is stored elsewhere, or does not exist";
+        return name() + " has no records on this node, and no log files yet";
     }
 
     private static List<Path> segments(Path directory) throws IOException {

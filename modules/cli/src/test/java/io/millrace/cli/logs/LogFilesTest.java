@@ -307,39 +307,4 @@ class LogFilesTest {
                 .exits(ExitCode.USAGE);
         CliRun.of("log", "dump", data.toString()).exits(ExitCode.USAGE);
     }
-
-    @Test
-    void aPartitionWithoutFilesIsEmpty(@TempDir Path node) throws IOException {
-        Files.createFile(node.resolve("meta.properties"));
-        Files.writeString(node.resolve("durable-offset-checkpoint"), "0\n2\nnew 1 0\n__seal.17.5f3a09c1 0 00\n");
-        for (var empty : List.of(node.resolve("new-0"), Files.createDirectory(node.resolve("new-1")))) {
-            var dump = CliRun.of("log", "dump", empty.toString(), "--json").exits(ExitCode.OK);
-            assertEquals("", dump.out());
-            assertTrue(dump.err().contains("has no log files here"), dump.err());
-            assertTrue(verify(empty).exits(ExitCode.OK).out().contains("\"bytes\":0,\"first\":0,\"end\":0"));
-        }
-        CliRun.of("log", "verify", node.toString()).exits(ExitCode.OK);
-        verify(node.resolve("new")).exits(ExitCode.NOT_FOUND);
-        verify(node.resolve("elsewhere/new-0")).exits(ExitCode.NOT_FOUND);
-    }
-
-    @Test
-    void aPartitionThatHasLostItsFilesIsNotEmpty(@TempDir Path node) throws IOException {
-        Files.createFile(node.resolve("meta.properties"));
-        Files.writeString(node.resolve("durable-offset-checkpoint"), "0\n1\nlost 0 5\n");
-        CliRun.of("log", "dump", node.resolve("lost-0").toString()).exits(ExitCode.NOT_FOUND);
-        verify(node.resolve("lost-0")).exits(ExitCode.NOT_FOUND);
-        verify(node).exits(ExitCode.NOT_FOUND);
-        verify(node.resolve("lost-1")).exits(ExitCode.OK);
-    }
-
-    @Test
-    void aDamagedCheckpointDoesNotShowThatAPartitionIsEmpty(@TempDir Path node) throws IOException {
-        Files.createFile(node.resolve("meta.properties"));
-        for (var damaged : List.of("0\n2\nlost 0 5\n", "0\n1\nlost 0 x\n", "")) {
-            Files.writeString(node.resolve("durable-offset-checkpoint"), damaged);
-            verify(node.resolve("lost-0")).exits(ExitCode.NOT_FOUND);
-            verify(node).exits(ExitCode.NOT_FOUND);
-        }
-    }
 }

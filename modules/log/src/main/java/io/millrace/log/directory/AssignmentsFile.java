@@ -4,6 +4,7 @@ import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.Disk;
+import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The sequence number has the form of an entry for a topic that cannot exist. Releases before 0.4 keep that entry as
 /// it is, and ignore the backup. So the file counts if both have the same number.
-final class AssignmentsFile {
+public final class AssignmentsFile {
 
     private static final int FIELDS = 4;
     private static final Uuid NO_TOPIC = new Uuid(0, 2);
@@ -59,6 +60,20 @@ final class AssignmentsFile {
         ChecksummedCheckpointFile.repairBackup(disk, path, FIELDS, stored.get());
         sequence = sequenceOf(stored.get());
         return stored.get().stream().filter(fields -> !isSequence(fields)).toList();
+    }
+
+    /// Whether the file in the main log directory, or its backup, has an entry for a partition. Repairs nothing.
+    ///
+    /// @throws IOException also when either file is corrupt
+    public static boolean mentions(Disk disk, Path mainDir, PartitionId partition) throws IOException {
+        var path = mainDir.resolve(DirectoryAssignments.FILE);
+        var key = List.of(partition.topicId().toString(), Integer.toString(partition.index()));
+        for (var file : List.of(path, AtomicTextFile.backupOf(path))) {
+            if (!disk.exists(file)) continue;
+            for (var fields : ChecksummedCheckpointFile.read(disk, file, FIELDS))
+                if (key.equals(List.of(fields[1], fields[2]))) return true;
+        }
+        return false;
     }
 
     private long sequenceOf(List<String[]> entries) throws IOException {

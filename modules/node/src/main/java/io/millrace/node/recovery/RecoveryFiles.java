@@ -72,6 +72,14 @@ public final class RecoveryFiles {
         return files;
     }
 
+    /// The newest readable metadata in a data directory, or the empty image. Writes nothing, and needs no lock.
+    static ClusterImage readImage(Path dataDir, NodeIdentity identity) throws IOException {
+        var files = new RecoveryFiles(dataDir, identity, Generation.read(dataDir));
+        return SurvivingMetadata.newest(files.readAll(ClusterImage.EMPTY))
+                .map(SurvivingMetadata::image)
+                .orElse(ClusterImage.EMPTY);
+    }
+
     private RatisLogFiles log() {
         return new RatisLogFiles(logDir, running.qualify(identity.clusterId()));
     }
