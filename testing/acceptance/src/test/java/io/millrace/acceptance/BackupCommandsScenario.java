@@ -260,10 +260,11 @@ class BackupCommandsScenario {
         assertEquals(List.of("a", "b"), node.values("copy"));
     }
 
-    /// Lets the restore of a topic fail after it has copied the objects, until the returned file is deleted.
+    /// Lets the restore of a topic fail after it has copied the objects, until the returned link is deleted.
+    /// Behind a dangling link, reads find nothing and writes fail.
     private Path blockNotes() throws IOException {
-        return Files.createFile(Files.createDirectories(folder.resolve("notes").resolve(owner()))
-                .resolve("topics"));
+        var notes = Files.createDirectories(folder.resolve("notes").resolve(owner()));
+        return Files.createSymbolicLink(notes.resolve("topics"), folder.resolve("nowhere"));
     }
 
     @Test
