@@ -93,6 +93,11 @@
     <cases.step>5</cases.step>
     <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <!-- For test JVMs that run for minutes, but through much code: they optimise later, and inline less. -->
+    <tests.jit.long>
+      -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=5000 -XX:Tier4CompileThreshold=40000
+      -XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6 -XX:+UseCompactObjectHeaders
+    </tests.jit.long>
     <!-- Whether a module leaves its tests to testing/unit or testing/simulations: see the profile whole-build. -->
     <tests.deferred>false</tests.deferred>
     <!-- Huge pages save a quarter of the time on a virtual machine. Only Linux knows the option. -->

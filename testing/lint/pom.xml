@@ -16,7 +16,7 @@
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <argLine>
-      -XX:+UseSerialGC -Xms3g -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
+      -XX:+UseSerialGC -Xms4g -Xmx4g -Xmn2g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.jit.long}
       --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
       --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
       --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
@@ -78,6 +78,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>@{argLine}</argLine>
+          <!-- They would only check the compiler and the linter themselves. -->
+          <enableAssertions>false</enableAssertions>
           <!-- The class path is also that of the compiler, which needs it as a list of jars. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
         </configuration>

@@ -49,8 +49,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <!-- This tier runs for minutes, so it has the optimising compiler. -->
-        <tests.jit></tests.jit>
+        <tests.jit>${tests.jit.long}</tests.jit>
         <!-- The simulations only compute, and run beside nodes that must answer in time. -->
         <tests.priority>
           -XX:-PrintWarnings -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=8 -XX:VMThreadPriority=8 -XX:CompilerThreadPriority=4

@@ -74,7 +74,6 @@
     </plugins>
   </build>
   <profiles>
-    <!-- This tier runs for minutes, so it has the optimising compiler. -->
-    <profile><id>full</id><properties><tests.jit></tests.jit></properties></profile>
+    <profile><id>full</id><properties><tests.jit>${tests.jit.long}</tests.jit></properties></profile>
   </profiles>
 </project>
