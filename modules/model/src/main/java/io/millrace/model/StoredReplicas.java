@@ -1,7 +1,7 @@
 package io.millrace.model;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.Set;
 
 /// Tells which replicas belong in a data directory, according to the metadata that is stored there. The files of
 /// the partitions cannot tell that: a partition gets its directory with its first record.
@@ -9,7 +9,9 @@ import java.nio.file.Path;
 /// The command line finds the node's implementation with a [java.util.ServiceLoader].
 public interface StoredReplicas {
 
-    /// Whether the node has a replica of this partition, and has not placed it in another log directory. False if
-    /// there is no readable metadata. Writes nothing, so the node may be running.
-    boolean belongsIn(Path dataDir, String topic, int partition) throws IOException;
+    /// The directory names, such as `orders-0`, of the node's replicas that it has not placed in another log
+    /// directory. Empty if `dataDir` has no metadata. Writes nothing, so the node may be running.
+    ///
+    /// @throws IOException when the metadata is damaged, or this user may not read it
+    Set<String> namesIn(String dataDir) throws IOException;
 }

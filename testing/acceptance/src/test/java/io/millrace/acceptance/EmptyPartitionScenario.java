@@ -41,6 +41,7 @@ class EmptyPartitionScenario {
             var written = new NewTopic("written", Map.of(0, List.of(1)));
             TestTopics.get(admin.createTopics(List.of(empty, written)).all());
             cluster.run("produce", "written", "a");
+            assertEquals(Map.of(0, 0L, 1, 0L), TestTopics.endOffsets(cluster.bootstrap(), "empty"));
             for (int node : List.of(2, 1)) {
                 cluster.stop(node);
                 TempDirectories.copy(cluster.dataDir(node), stopped.resolve("" + node));
@@ -54,7 +55,7 @@ class EmptyPartitionScenario {
             assertTrue(Files.notExists(empty));
             var dump = log("dump", empty).exits(ExitCode.OK);
             assertEquals("", dump.out());
-            assertTrue(dump.err().contains("has no records on this node"), dump.err());
+            assertTrue(dump.err().contains("has no log files yet"), dump.err());
             assertTrue(log("verify", empty).exits(ExitCode.OK).out().contains("\"bytes\":0,\"first\":0,\"end\":0"));
         }
         log("verify", observer).exits(ExitCode.OK);
@@ -71,35 +72,40 @@ class EmptyPartitionScenario {
     @Test
     void mistypedNamesAndReplicasOfOtherNodesAreNotFound() {
         for (var name : List.of("emtpy-0", "empty-1", "empty-2", "empty-00", "empty", "elsewhere/empty-0"))
-            assertNotFound(voter.resolve(name));
+            assertNotFound(voter.resolve(name), "no such");
     }
 
     @Test
     void aPartitionThatHasLostItsFilesIsNotEmpty() {
         TempDirectories.delete(voter.resolve("written-0"));
-        assertNotFound(voter.resolve("written-0"));
-        assertNotFound(voter);
+        assertNotFound(voter.resolve("written-0"), "may be lost");
+        assertNotFound(voter, "may be lost");
     }
 
     @Test
     void aDamagedCheckpointDoesNotShowThatAPartitionIsEmpty() throws IOException {
         for (var damaged : List.of("0\n2\nempty 1 0\n", "0\n1\nempty 1 x\n", "")) {
             Files.writeString(observer.resolve("durable-offset-checkpoint"), damaged);
-            assertNotFound(observer.resolve("empty-1"));
-            assertNotFound(observer);
+            assertNotFound(observer.resolve("empty-1"), "damaged");
+            assertNotFound(observer, "damaged");
         }
     }
 
     @Test
     void damagedMetadataDoesNotShowThatAPartitionIsEmpty() throws IOException {
         Files.writeString(observer.resolve("metadata.copy"), "damaged");
-        assertNotFound(observer.resolve("empty-1"));
+        assertNotFound(observer.resolve("empty-1"), "cannot tell");
+        Files.delete(observer.resolve("metadata.copy"));
+        assertNotFound(observer, "no partitions");
         Files.writeString(voter.resolve("cluster.recovery"), "damaged");
-        assertNotFound(voter.resolve("empty-0"));
+        assertNotFound(voter.resolve("empty-0"), "cannot tell");
     }
 
-    private static void assertNotFound(Path path) {
-        for (var command : List.of("dump", "verify")) log(command, path).exits(ExitCode.NOT_FOUND);
+    private static void assertNotFound(Path path, String reason) {
+        for (var command : List.of("dump", "verify")) {
+            var error = log(command, path).exits(ExitCode.NOT_FOUND).err();
+            assertTrue(error.contains(reason), error);
+        }
     }
 
     private static CliRun log(String command, Path path) {

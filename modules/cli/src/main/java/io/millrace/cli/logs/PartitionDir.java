@@ -2,7 +2,6 @@ package io.millrace.cli.logs;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.model.StoredReplicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 
 /// The segment files of one partition directory.
@@ -90,7 +88,7 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
             var segments = segments(child);
             if (!segments.isEmpty()) found.add(new PartitionDir(child, segments));
         }
-        if (found.isEmpty() && (!isDataDirectory(path) || CheckpointedOffsets.mayHaveRecords(path, _ -> true))) {
+        if (found.isEmpty() && !EmptyReplicas.exist(path, _ -> true)) {
             throw CommandException.notFound(
                     "no partitions in " + path, "name a broker's data directory, or a partition directory");
         }
@@ -100,35 +98,17 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
 
     /// Whether `path` names a replica of its data directory that has never had a record, and so has no files.
     static boolean isEmptyPartition(Path path) throws CommandException, IOException {
-        var data = path.toAbsolutePath().normalize().getParent();
-        if (data == null || !isDataDirectory(data)) return false;
-        var empty = new PartitionDir(path, List.of());
+        var absolute = path.toAbsolutePath().normalize();
+        var data = absolute.getParent();
+        if (data == null) return false;
         boolean lacksSegments =
                 Files.isDirectory(path) ? segments(path).isEmpty() : Files.notExists(path, LinkOption.NOFOLLOW_LINKS);
-        if (!lacksSegments || !empty.hasExactName()) return false;
-        try {
-            if (CheckpointedOffsets.mayHaveRecords(data, empty.name()::equals)) return false;
-            var replicas = ServiceLoader.load(StoredReplicas.class).findFirst();
-            return replicas.isPresent() && replicas.get().belongsIn(data, empty.topic(), empty.number());
-        } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.NOT_FOUND,
-                    "no log files in %s, and it is unknown whether that is an empty partition".formatted(path),
-                    "check that this user can read the data directory, and that it is intact: " + e.getMessage(),
-                    e);
-        }
-    }
-
-    private boolean hasExactName() {
-        return PARTITION.matcher(name()).matches() && name().equals(topic() + "-" + number());
-    }
-
-    private static boolean isDataDirectory(Path path) {
-        return Files.isRegularFile(path.resolve("meta.properties"));
+        var name = absolute.getFileName().toString();
+        return lacksSegments && PARTITION.matcher(name).matches() && EmptyReplicas.exist(data, name::equals);
     }
 
     String emptyNote() {
-        return name() + " has no records on this node, and no log files yet";
+        return name() + " has no log files yet, and no checkpoint shows a record";
     }
 
     private static List<Path> segments(Path directory) throws IOException {

@@ -8,7 +8,9 @@ import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,18 +64,20 @@ public final class AssignmentsFile {
         return stored.get().stream().filter(fields -> !isSequence(fields)).toList();
     }
 
-    /// Whether the file in the main log directory, or its backup, has an entry for a partition. Repairs nothing.
+    /// The partitions that have an entry in the file of a main log directory, or in its backup. Repairs nothing.
     ///
     /// @throws IOException also when either file is corrupt
-    public static boolean mentions(Disk disk, Path mainDir, PartitionId partition) throws IOException {
+    public static Set<PartitionId> readPartitions(Disk disk, Path mainDir) throws IOException {
         var path = mainDir.resolve(DirectoryAssignments.FILE);
-        var key = List.of(partition.topicId().toString(), Integer.toString(partition.index()));
+        var partitions = new LinkedHashSet<PartitionId>();
         for (var file : List.of(path, AtomicTextFile.backupOf(path))) {
             if (!disk.exists(file)) continue;
-            for (var fields : ChecksummedCheckpointFile.read(disk, file, FIELDS))
-                if (key.equals(List.of(fields[1], fields[2]))) return true;
+            for (var fields : ChecksummedCheckpointFile.read(disk, file, FIELDS)) {
+                if (fields[0].equals(DirectoryAssignments.DIRECTORY) || isSequence(fields)) continue;
+                partitions.add(new PartitionId(Uuid.fromString(fields[1]), Integer.parseInt(fields[2])));
+            }
         }
-        return false;
+        return partitions;
     }
 
     private long sequenceOf(List<String[]> entries) throws IOException {

@@ -72,12 +72,13 @@ public final class RecoveryFiles {
         return files;
     }
 
-    /// The newest readable metadata in a data directory, or the empty image. Writes nothing, and needs no lock.
+    /// The newest metadata in a directory; the empty image if it has none. Writes nothing, and needs no lock.
     static ClusterImage readImage(Path dataDir, NodeIdentity identity) throws IOException {
         var files = new RecoveryFiles(dataDir, identity, Generation.read(dataDir));
+        if (Files.notExists(files.logDir) && Files.notExists(files.copyFile)) return ClusterImage.EMPTY;
         return SurvivingMetadata.newest(files.readAll(ClusterImage.EMPTY))
-                .map(SurvivingMetadata::image)
-                .orElse(ClusterImage.EMPTY);
+                .orElseThrow(() -> new IOException("its metadata cannot be read"))
+                .image();
     }
 
     private RatisLogFiles log() {
