@@ -58,7 +58,6 @@ class AccessScenario {
         var address = "127.0.0.1:" + Ports.free();
         try (var broker = start(open, address);
                 var admin = TestTopics.admin(open)) {
-            broker.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
             createTopicsAndUser(admin);
             try (var producer = new KafkaProducer<>(billing(address), new StringSerializer(), new StringSerializer())) {
                 assertInstanceOf(TopicAuthorizationException.class, refusal(producer, "orders"));
@@ -218,7 +217,7 @@ class AccessScenario {
     }
 
     private ChildProcess start(String open, String address) throws Exception {
-        var settings = Files.writeString(directory.resolve("server.properties"), """
+        var settings = """
                 listeners=PLAINTEXT://%s,SASL_PLAINTEXT://%s
                 sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
@@ -227,9 +226,8 @@ class AccessScenario {
                     org.apache.kafka.common.security.plain.PlainLoginModule required user_paula="paula-secret";
                 http.listen=127.0.0.1:%d
                 log.dirs=%s
-                """.formatted(
-                        open, address, httpPort, directory.resolve("data")));
-        return Millrace.spawn(directory, "start", "--config", settings.toString());
+                """.formatted(open, address, httpPort, directory.resolve("data"));
+        return Millrace.start(directory, settings, "");
     }
 
     private static void createTopicsAndUser(Admin admin) {

@@ -85,7 +85,7 @@ class IdleConnectionsScenario {
                 --set max.connections=5000 --set max.connections.per.ip=5000""".formatted(Millrace.launcher(), directory.resolve("data"), open);
         try (var node = ChildProcess.start(
                 "millrace start", directory, List.of("bash", "-c", command), new Millrace().environment())) {
-            node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+            Millrace.awaitReady(node);
             try (var producer = createTopicAndProducer()) {
                 for (int i = 0; i < 500; i++) idle.add(SocketChannel.open(address(open)));
                 var expected = "cannot accept connections: Too many open files; raise the limit";

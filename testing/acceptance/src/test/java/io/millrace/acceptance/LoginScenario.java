@@ -47,7 +47,6 @@ class LoginScenario {
         var address = "127.0.0.1:" + Ports.free();
         try (var broker = start(open, address);
                 var admin = TestTopics.admin(open)) {
-            broker.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
             TestTopics.get(admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1)))
                     .all());
             alter(admin, upsertion("ada", "secret", ScramMechanism.SCRAM_SHA_512));
@@ -133,7 +132,7 @@ class LoginScenario {
                 "0.0.0.0:" + port,
                 "--advertise",
                 "localhost:" + port)) {
-            broker.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+            Millrace.awaitReady(broker);
             var settings = new Properties();
             try (var reader = Files.newBufferedReader(data.resolve("admin.properties"))) {
                 settings.load(reader);
@@ -176,16 +175,15 @@ class LoginScenario {
     }
 
     private ChildProcess start(String open, String address) throws Exception {
-        var settings = Files.writeString(
-                directory.resolve("server.properties"), """
+        var settings = """
                 listeners=PLAINTEXT://%s,SASL_PLAINTEXT://%s
                 sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN
                 listener.name.sasl_plaintext.plain.sasl.jaas.config=\
                     org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-secret";
                 http.listen=off
                 log.dirs=%s
-                """.formatted(open, address, directory.resolve("data")));
-        return Millrace.spawn(directory, "start", "--config", settings.toString());
+                """.formatted(open, address, directory.resolve("data"));
+        return Millrace.start(directory, settings, "");
     }
 
     private static UserScramCredentialAlteration upsertion(String user, String password, ScramMechanism mechanism) {

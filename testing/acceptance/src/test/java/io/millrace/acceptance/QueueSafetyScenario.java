@@ -43,16 +43,14 @@ class QueueSafetyScenario {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         int httpPort = Ports.free();
-        var settings = Files.writeString(directory.resolve("server.properties"), """
+        var settings = """
                 listeners=PLAINTEXT://%s,SASL_PLAINTEXT://127.0.0.1:%d
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
                 super.users=User:ANONYMOUS;User:root
                 http.listen=127.0.0.1:%d
                 log.dirs=%s
-                """.formatted(
-                        OPEN, Ports.free(), httpPort, directory.resolve("data")));
-        node = Millrace.spawn(directory, "start", "--config", settings.toString());
-        node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+                """.formatted(OPEN, Ports.free(), httpPort, directory.resolve("data"));
+        node = Millrace.start(directory, settings, "");
         var http = new HttpApi(path -> URI.create("http://127.0.0.1:" + httpPort + path), Map.of());
         for (var user : List.of("root", "acme --prefix acme.", "beta --prefix beta.")) run("user create " + user);
         root = http.as("root", "a-secret");

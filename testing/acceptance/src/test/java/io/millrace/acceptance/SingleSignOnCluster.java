@@ -28,8 +28,7 @@ final class SingleSignOnCluster implements AutoCloseable {
         provider = new IdentityProvider(SecureBroker.createServerCertificate(authority, directory), balancer.uri(""));
         start(0, "--new-cluster");
         start(1, "--join", "127.0.0.1:" + peerPorts.getFirst());
-        for (var node : nodes)
-            node.awaitLines("a ready line", lines -> String.join("", lines).contains("is ready"));
+        for (var node : nodes) Millrace.awaitReady(node);
     }
 
     private void start(int index, String... options) throws IOException {

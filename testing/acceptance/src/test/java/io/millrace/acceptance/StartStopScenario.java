@@ -213,7 +213,7 @@ class StartStopScenario {
                 "--http",
                 freeAddress());
         try (var broker = start(arguments.toArray(String[]::new))) {
-            broker.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+            Millrace.awaitReady(broker);
             try (var admin = TestTopics.admin("127.0.0.1:" + port)) {
                 var topic = new org.apache.kafka.clients.admin.NewTopic(
                         "t", java.util.Optional.empty(), java.util.Optional.empty());

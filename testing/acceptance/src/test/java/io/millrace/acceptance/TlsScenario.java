@@ -49,7 +49,6 @@ class TlsScenario {
         createCertificate("server");
         var address = "127.0.0.1:" + Ports.free();
         try (var broker = start(address)) {
-            broker.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
             for (var version : List.of("TLSv1.2", "TLSv1.3")) {
                 var topic = "over-" + version;
                 produce(address, version, topic);
@@ -68,7 +67,7 @@ class TlsScenario {
     }
 
     private ChildProcess start(String address) throws Exception {
-        var settings = Files.writeString(directory.resolve("server.properties"), """
+        var settings = """
                 listeners=SSL://%s
                 http.listen=off
                 auto.create.topics.enable=true
@@ -76,9 +75,8 @@ class TlsScenario {
                 ssl.keystore.type=PKCS12
                 ssl.keystore.location=%s
                 ssl.keystore.password=%s
-                """.formatted(
-                        address, directory.resolve("data"), directory.resolve("server.p12"), PASSWORD));
-        return Millrace.spawn(directory, "start", "--config", settings.toString());
+                """.formatted(address, directory.resolve("data"), directory.resolve("server.p12"), PASSWORD);
+        return Millrace.start(directory, settings, "");
     }
 
     private void assertUnusableKeyStoreIsRefused(String address) throws Exception {
