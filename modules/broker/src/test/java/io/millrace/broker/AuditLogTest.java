@@ -28,10 +28,15 @@ import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -99,6 +104,19 @@ class AuditLogTest {
                         START + "\"action\":\"RenewDelegationToken\"," + end,
                         START + "\"action\":\"ExpireDelegationToken\"," + end),
                 lines);
+    }
+
+    @Test
+    void readsAndWritesNameTheirTopicsOrElseTheirIds() {
+        var id = new Uuid(1, 2);
+        var produce = new ProduceRequestData();
+        produce.topicData().add(new TopicProduceData().setName("orders"));
+        produce.topicData().add(new TopicProduceData().setTopicId(id));
+        var fetch = new FetchRequestData()
+                .setTopics(List.of(new FetchTopic().setTopic("orders"), new FetchTopic().setTopicId(id)));
+        assertEquals(List.of("topic orders", "topic " + id), AuditLog.namesIn(produce));
+        assertEquals(List.of("topic orders", "topic " + id), AuditLog.namesIn(fetch));
+        assertEquals(List.of("group billing"), AuditLog.namesIn(new OffsetCommitRequestData().setGroupId("billing")));
     }
 
     @Test
