@@ -158,7 +158,10 @@ class BackupCommandsScenario {
     @Test
     @Tag("nightly")
     void nodesThatStopInTurnFlushWhileTheyHaveAQuorum() throws Exception {
+        // The first node would flush everything if it took another voter for absent.
+        settings.put("cluster.session.timeout.ms", "60000");
         var node = startCluster(3);
+        node.run("cluster", "wait");
         try (var admin = node.admin()) {
             get(admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(1)))))
                     .all());
@@ -167,7 +170,8 @@ class BackupCommandsScenario {
 
         stop(List.of(node));
         var output = cli(nodes.get(1), 1, "storage flush");
-        assertHas("uploaded 2 records", output);
+        assertTrue(
+                output.contains("uploaded 2 records"), output + node.process().transcript());
         assertHas("single-0: no leader", output);
         cli(nodes.get(1), 0, "produce orders c");
         stop(nodes.subList(1, 2));
