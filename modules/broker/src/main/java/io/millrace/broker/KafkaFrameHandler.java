@@ -149,6 +149,8 @@ public final class KafkaFrameHandler implements FrameHandler {
             }
             var response = decisions == null ? row.handle(context, message) : row.handle(context, message, decisions);
             if (!auditedNames.isEmpty()) response = logged(context, request.api(), auditedNames, response);
+            if (context.shard().isCutOff() && asksForLeaders(request.api(), message))
+                connection.sendElsewhere("this node is cut off from the metadata quorum");
             throttle.onHandled(context, startNs);
             context.countQueued(response);
             return toFrame(context, request, response, startNs, recorded);
@@ -162,6 +164,12 @@ public final class KafkaFrameHandler implements FrameHandler {
         } finally {
             if (context == null || !context.isFrameTaken()) frame.release();
         }
+    }
+
+    /// Requests with tags are from Millrace's tools, which have to ask this very node what is wrong with it.
+    private static boolean asksForLeaders(ApiKeys api, ApiMessage request) {
+        return (api == ApiKeys.METADATA || api == ApiKeys.FIND_COORDINATOR)
+                && request.unknownTaggedFields().isEmpty();
     }
 
     private Promise<ApiMessage> logged(

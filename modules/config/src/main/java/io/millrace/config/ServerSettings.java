@@ -195,7 +195,7 @@ public final class ServerSettings {
                     "cluster.session.timeout.ms", Duration.ofMillis(2_500))
             .allow(v -> v.toMillis() >= 2_500 && v.toMillis() <= 3_600_000, "2500 to 3600000 milliseconds")
             .doc("The controller fences a node that has sent no heartbeat for this long. A node whose process has"
-                    + " ended is fenced at once.");
+                    + " ended is fenced at once. A higher value delays demotions by as much.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> LEADERSHIP_ALLOWED = ConfigKey.ofBoolean("leadership.allowed", true)
@@ -435,6 +435,7 @@ public final class ServerSettings {
                             CATCH_UP_RATE,
                             FOLLOWER_THROTTLED_RATE,
                             LEADER_THROTTLED_RATE),
+                    DemotionSettings.ALL,
                     TlsSettings.ALL,
                     SaslSettings.ALL,
                     AccessSettings.ALL,

@@ -202,7 +202,9 @@ public final class SettingRegistry {
             if (isCompactionSetting && KafkaSettingNames.SERVER_DYNAMIC.contains(key.name())) names.add(key.name());
             boolean isTlsSetting = key.name().startsWith("ssl.");
             if (isTlsSetting && KafkaSettingNames.SERVER_DYNAMIC.contains(key.name())) names.add(key.name());
-            if (key.name().startsWith("log.scrub.") || key.name().startsWith("cluster.balance")) names.add(key.name());
+            if (key.name().startsWith("log.scrub.")
+                    || key.name().startsWith("cluster.balance")
+                    || DemotionSettings.ALL.contains(key)) names.add(key.name());
         }
         names.add(ServerSettings.LEADERSHIP_ALLOWED.name());
         names.addAll(List.of("log.durability", "log.record.validation"));

@@ -1,13 +1,15 @@
 package io.millrace.disk;
 
 import io.millrace.model.Clock;
+import io.millrace.model.LongestWaits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// Detects that a disk does not respond: a write has been waiting for [#TIMEOUT], and no sync has completed in
-/// that time. A disk that is only slow completes some. Thread-safe.
+/// Measures the waits for a disk, and detects that it does not respond: a write has been waiting for [#TIMEOUT],
+/// and no sync has completed in that time. A disk that is only slow completes some. Thread-safe.
 ///
 /// Nothing can be interrupted while it waits for a disk, so somebody else has to call [#check] periodically, on a
 /// thread that does not wait for this disk.
@@ -25,6 +27,7 @@ public final class StallDetector {
 
     private final Clock clock;
     private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
+    private final AtomicLong longestCommitNs = new AtomicLong(-1);
     private volatile long lastSyncNs;
     private volatile String refusal = "";
     private volatile boolean isStalled;
@@ -51,6 +54,12 @@ public final class StallDetector {
 
         private Wait() {}
 
+        /// Ends the wait of a commit. Other writes go to the page cache, so their times say nothing about the disk.
+        public void closeCommit() {
+            longestCommitNs.accumulateAndGet(clock.monotonicNs() - startNs, Math::max);
+            close();
+        }
+
         @Override
         public void close() {
             waits.remove(this);
@@ -62,6 +71,14 @@ public final class StallDetector {
         var wait = new Wait();
         waits.add(wait);
         return wait;
+    }
+
+    /// The waits since the last call.
+    public LongestWaits pollWaits() {
+        long nowNs = clock.monotonicNs();
+        long ongoingNs =
+                waits.stream().mapToLong(wait -> nowNs - wait.startNs).max().orElse(-1);
+        return new LongestWaits(longestCommitNs.getAndSet(-1), ongoingNs);
     }
 
     /// A sync has completed, of any file.

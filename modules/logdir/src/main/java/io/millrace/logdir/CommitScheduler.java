@@ -86,7 +86,7 @@ final class CommitScheduler {
     void onCommitEnd(@Nullable CompletionLoop loop) {
         boolean mustStart;
         synchronized (this) {
-            if (commitWait != null) commitWait.close();
+            if (commitWait != null) commitWait.closeCommit();
             commitWait = null;
             delay.onCommitEnd(logDir.clock().monotonicNs());
             mustStart = !tryQueueOn(loop) && trySchedule();

@@ -5,6 +5,7 @@
 /// [io.millrace.metadata.image.MetadataRecord] is one change to it.
 /// [io.millrace.metadata.controller.Controller] decides which records follow from a command.
 /// [io.millrace.metadata.balance.BalancePlanner] finds the replicas that should be on other nodes.
+/// [io.millrace.metadata.health.DemotionPlanner] finds the nodes that hold up the others.
 /// [io.millrace.metadata.placement.TargetSelection] chooses the nodes of new replicas.
 /// [io.millrace.metadata.rights.EffectiveRights] says what a client may do, also with copies of records.
 ///

@@ -56,6 +56,9 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
 
     private volatile boolean closed;
 
+    /// Written by the thread that watches the loops.
+    private volatile boolean areLoopsBlocked;
+
     /// What a listener is for.
     ///
     /// @param tls   creates the TLS engines of its connections; null for connections without TLS
@@ -138,6 +141,11 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
     /// Closes connections that are accepted from now on. Any thread; [#closeSocket] follows.
     void rejectNew() {
         closed = true;
+    }
+
+    /// While loops are blocked, new connections are closed at once: they would wait unseen. Any thread.
+    void setLoopsBlocked(boolean areBlocked) {
+        areLoopsBlocked = areBlocked;
     }
 
     /// Closes the listening socket. On the accepting loop, once.
@@ -232,6 +240,11 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
 
     /// Assigns the connection to a loop. Returns false if it was refused.
     private boolean admit(SocketChannel socket) throws IOException {
+        if (areLoopsBlocked) {
+            shared.metrics().countClosed(CloseReason.LISTENER);
+            socket.close();
+            return false;
+        }
         var remoteAddress = ((InetSocketAddress) socket.getRemoteAddress()).getAddress();
         var exceededLimit = quotas.acquire(remoteAddress, this::makeRoom);
         if (exceededLimit != null) {

@@ -87,6 +87,12 @@ public interface Connection {
         closeAfterResponses(details);
     }
 
+    /// The client should ask another node. Many clients do so only when their connection ends, so it is closed after
+    /// the response to the current request. Does nothing if the client has no such choice. Loop thread only.
+    ///
+    /// @param details for the log
+    default void sendElsewhere(String details) {}
+
     /// Closes the connection and drops unsent responses. Any thread; later calls do nothing.
     ///
     /// @param details for the log

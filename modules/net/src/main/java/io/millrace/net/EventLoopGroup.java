@@ -147,14 +147,18 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
 
     /// If a loop is blocked, disconnects the clients of all loops but the control loop: any of their requests may
     /// wait for the blocked one. They can connect to another node then, instead of waiting until their timeouts.
-    /// Any thread.
+    /// New connections are closed too, until a call finds no blocked loop. Any thread.
     ///
     /// @param limit a loop is blocked if one iteration takes longer than this
     /// @return whether a loop is blocked
     public boolean disconnectIfBlocked(Duration limit) {
-        if (!separateIfBlocked(limit)) return false;
-        threads.subList(0, count).forEach(thread -> thread.driver().disconnectAll());
-        return true;
+        boolean isBlocked = separateIfBlocked(limit);
+        synchronized (listeners) {
+            listeners.forEach(listener -> listener.acceptor.setLoopsBlocked(isBlocked));
+        }
+        if (isBlocked)
+            threads.subList(0, count).forEach(thread -> thread.driver().disconnectAll());
+        return isBlocked;
     }
 
     @Override

@@ -421,6 +421,11 @@ final class SocketConnection extends SelectionHandler implements Connection {
     }
 
     @Override
+    public void sendElsewhere(String details) {
+        loop().atIterationEnd(() -> closeAfterResponses(details));
+    }
+
+    @Override
     public void close(String details) {
         if (loop().inEventLoop()) {
             close(CloseReason.ASKED, details);

@@ -449,6 +449,7 @@ final class NodeStartup {
         resources.push(restApi);
         resources.push(http.queueGauges(listeners, partitions.context().metrics()));
         progress.setMetadata(config.nodeId(), quorum::image);
+        progress.setCutOffCheck(partitions.peers()::isCutOff);
         progress.startStage("partitions");
         broker.onPartitionsOpen(partitions.context(), quorum, () -> {
             progress.complete();

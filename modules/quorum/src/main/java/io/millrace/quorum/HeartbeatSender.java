@@ -116,6 +116,14 @@ final class HeartbeatSender {
         isReady = false;
     }
 
+    boolean isReady() {
+        return isReady;
+    }
+
+    boolean isDiskStalled() {
+        return lastSentState == LogDirStatus.State.STALLED;
+    }
+
     /// See [QuorumPeers#hadQuorumContactWithin].
     boolean hadQuorumContactWithin(Duration time, long index) {
         var contacts = lastContacts;

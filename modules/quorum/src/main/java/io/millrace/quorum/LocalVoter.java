@@ -1,6 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -227,14 +229,17 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         log = null;
     }
 
-    /// Lets another voter lead, because this node cannot write to its disk, or leaves the cluster. Runs on the
-    /// quorum loop.
-    ///
-    /// @param candidates the nodes that may lead
-    void handOver(List<Integer> candidates) {
+    /// Lets an active voter lead instead of this node. Runs on the quorum loop.
+    void handOver() {
         var open = log;
         if (open == null || isHandingOver) return;
         isHandingOver = true;
+        var image = quorum.image();
+        var candidates = image.nodes().stream()
+                .filter(Node::isActive)
+                .map(Node::id)
+                .filter(id -> id != context.nodeId() && VoterSelection.isCandidate(image, id))
+                .toList();
         context.storage().execute(() -> {
             open.transferLeadership(candidates);
             try {

@@ -127,7 +127,7 @@ public interface MetadataLog extends AutoCloseable {
         return Duration.ZERO;
     }
 
-    /// Asks another voter to become the leader, because this node cannot write to its disk or is about to stop.
+    /// Asks another voter to become the leader, because this node is sick or is about to stop.
     /// Does nothing if this node is not the leader. It may fail, and must not be called on an event loop.
     ///
     /// @param candidates the nodes that may lead

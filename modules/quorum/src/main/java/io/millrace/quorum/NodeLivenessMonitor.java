@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.metadata.controller.ClusterCommand.HashImage;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.NodeCommand;
 import io.millrace.metadata.controller.NodeCommand.ActivateNode;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
@@ -10,6 +11,7 @@ import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.controller.VoterContacts;
+import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
@@ -21,17 +23,19 @@ import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
 import io.millrace.quorum.QuorumMessages.HeartbeatResult;
 import io.millrace.rpc.RpcResult;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Decides, while this node is the controller, which nodes may lead partitions. It activates nodes that send
 /// heartbeats, and fences those whose session has timed out, whose process has ended or whose disk has failed. It
-/// also triggers the periodic tasks of the controller. Runs on the quorum loop.
+/// carries out demotions, and triggers the periodic tasks of the controller. Runs on the quorum loop.
 ///
 /// When the connection of a node's heartbeats closes, a [ProcessProbe] finds out whether its process has ended.
 /// Then the node is fenced at once instead of after the session timeout.
@@ -77,6 +81,8 @@ final class NodeLivenessMonitor {
     /// The last command about each node, until it has its response.
     private final Map<Integer, ControllerCommand> pendingCommands = new HashMap<>();
 
+    private boolean canWrite = true;
+    private boolean isSick;
     private boolean isStopped;
 
     NodeLivenessMonitor(
@@ -205,10 +211,37 @@ final class NodeLivenessMonitor {
         return voterReconfiguration.mayRetireVoter(node);
     }
 
-    /// The disk of this node does not respond. Event loops that wait for it pass on no heartbeats, so no session
-    /// may time out: all start anew.
-    void onOwnDiskStalled() {
-        sessions = new NodeSessions(sessionTimeout);
+    /// Event loops that wait for the disk of this node pass on no heartbeats, so then all sessions start anew.
+    void onOwnDisk(@Nullable LogDirStatus logDir) {
+        canWrite = logDir == null || logDir.isWritable() || logDir.state() == LogDirStatus.State.FULL;
+        if (!canWrite) sessions = new NodeSessions(sessionTimeout);
+    }
+
+    /// Whether another voter should be the controller.
+    boolean mustHandOver() {
+        return isSick || !canWrite || !VoterSelection.isCandidate(metadataCache.newest(), self);
+    }
+
+    /// Demotes the nodes of `plan`, after it has made room by reinstating all others.
+    ///
+    /// @param plan the evidence, by node id
+    void applyDemotions(Map<Integer, String> plan) {
+        isSick = plan.containsKey(self);
+        var undecided = metadataCache.newest().nodes().stream()
+                .filter(node ->
+                        node.isDemoted() != plan.containsKey(node.id()) && !pendingCommands.containsKey(node.id()))
+                .sorted(Comparator.comparing((Node node) -> !node.isDemoted()).thenComparingInt(Node::id))
+                .toList();
+        for (var node : undecided) {
+            var evidence = plan.get(node.id());
+            if (evidence == null) {
+                LOG.info("node {} is no longer demoted", node.id());
+                decideOnce(node, new NodeCommand.ReinstateNode(node.id(), node.incarnation()));
+            } else {
+                LOG.warn("node {} is demoted: {}", node.id(), evidence);
+                decideOnce(node, new NodeCommand.DemoteNode(node.id(), node.incarnation(), evidence));
+            }
+        }
     }
 
     /// @param maxLevel           the highest feature level of a cluster that the node supports
@@ -241,11 +274,12 @@ final class NodeLivenessMonitor {
     /// respond leads what no other node can lead; one whose disk has failed cannot even do that.
     private void updateState(Node node, HeartbeatRequest heartbeat) {
         var logDir = heartbeat.logDir();
-        if (logDir == null) {
+        if (logDir != null && logDir.state() == LogDirStatus.State.FAILED) {
+            if (!node.isFenced()) fence(node, "reports that " + logDir.reason());
+        } else if (logDir == null || node.isDemoted()) {
             if (node.isFenced() && heartbeat.isReady())
                 decideOnce(node, new ActivateNode(node.id(), node.incarnation()));
-        } else if (logDir.state() == LogDirStatus.State.FAILED) {
-            if (!node.isFenced()) fence(node, "reports that " + logDir.reason());
+
         } else {
             boolean isNeeded = metadataCache.newest().nodes().stream()
                     .noneMatch(other -> other.isActive() && other.id() != node.id());

@@ -25,6 +25,9 @@ final class PeerChannels implements AutoCloseable {
         VOTER_STARTS("voter changes"),
         /// Checks of the controller whether a node has a running process.
         PROBES("liveness checks"),
+
+        /// The exchange of health reports.
+        HEALTH("health reports"),
         /// Questions of the controller for the load of a node. They wait for the node's event loops.
         LOADS("load queries"),
 

@@ -41,6 +41,9 @@ public final class Quorum implements AutoCloseable {
     /// is recent depends on this minimum, never on the node's own setting.
     public static final Duration MIN_SESSION_TIMEOUT = Duration.ofMillis(2_500);
 
+    /// A node whose last contact with the quorum is older acknowledges nothing.
+    public static final Duration CONTACT_TIMEOUT = MIN_SESSION_TIMEOUT.dividedBy(2);
+
     private static final int MAX_RETRIES = 3;
     private static final long RETRY_TIMEOUT_NS = ControllerForwarder.RETRY_TIMEOUT.toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);

@@ -7,10 +7,8 @@ import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.VoterContacts;
-import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
@@ -25,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -59,6 +58,7 @@ public final class QuorumPeers {
     private final ControllerForwarder controllerForwarder;
     private final MetadataFetcher metadataFetcher;
     private final HeartbeatSender heartbeatSender;
+    private final HealthMonitor health;
     private final LocalVoter localVoter;
     private final QuorumRequestHandler requestHandler;
     private final NodeAbsences absences;
@@ -106,6 +106,8 @@ public final class QuorumPeers {
                 quorumLoop, quorum, controllerLocator, peerChannels, this::onControllerImage, processProbe::start);
         this.heartbeatSender = new HeartbeatSender(
                 quorumLoop, clock, metadataCache, controllerLocator, peerChannels, this::onLocalHeartbeat);
+        this.health =
+                new HealthMonitor(context, quorum, quorumLoop, peerChannels, heartbeatSender, this::onDemotionPlan);
         this.requestHandler = new QuorumRequestHandler(this, quorum, quorumLoop, clock);
         this.absences = new NodeAbsences(clock);
     }
@@ -305,23 +307,24 @@ public final class QuorumPeers {
         return controllerLocator.controllerId();
     }
 
-    /// Handles a heartbeat of this node. A controller that cannot write to its disk, or that is to stop voting,
-    /// hands over to another voter.
+    /// Thread-safe.
+    public HealthMonitor health() {
+        return health;
+    }
+
+    private void onDemotionPlan(Map<Integer, String> plan) {
+        if (livenessMonitor != null) livenessMonitor.applyDemotions(plan);
+        handOverIfUnfit();
+    }
+
+    private void handOverIfUnfit() {
+        if (livenessMonitor != null && livenessMonitor.mustHandOver()) localVoter.handOver();
+    }
+
     private HeartbeatResponse onLocalHeartbeat(HeartbeatRequest request) {
         absences.onRunning();
-        var logDir = request.logDir();
-        boolean canWrite = logDir == null || logDir.isWritable() || logDir.state() == LogDirStatus.State.FULL;
-        var image = metadataCache.newest();
-        boolean mayVote = VoterSelection.isCandidate(image, context.nodeId());
-        if (livenessMonitor != null && (!canWrite || !mayVote)) {
-            if (!canWrite) livenessMonitor.onOwnDiskStalled();
-            var candidates = image.nodes().stream()
-                    .filter(node -> node.isActive() && node.id() != context.nodeId())
-                    .filter(node -> VoterSelection.isCandidate(image, node.id()))
-                    .map(Node::id)
-                    .toList();
-            localVoter.handOver(candidates);
-        }
+        if (livenessMonitor != null) livenessMonitor.onOwnDisk(request.logDir());
+        handOverIfUnfit();
         return onHeartbeat(request, ClusterLevel.NEWEST.number());
     }
 
@@ -483,6 +486,7 @@ public final class QuorumPeers {
         onControllerRoleLost();
         metadataFetcher.close();
         heartbeatSender.close();
+        health.close();
         processProbe.close();
         peerChannels.close();
         localVoter.close();

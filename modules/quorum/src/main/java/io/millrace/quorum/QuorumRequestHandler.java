@@ -85,6 +85,7 @@ final class QuorumRequestHandler {
             var request = PlanRequest.decode(body);
             return callOnQuorumLoop(caller, () -> peers.onBalancePlanRequest(request));
         });
+        server.registerHandler(PeerApi.PROBE, peers.health()::onProbe);
         server.registerHandler(PeerApi.HEARTBEAT, (caller, body) -> {
             var heartbeat = QuorumMessages.HeartbeatRequest.decode(body);
             int maxLevel = caller.maxLevel();
@@ -216,11 +217,11 @@ final class QuorumRequestHandler {
     }
 
     /// On shutdown, a loop can end before this one, and its connections with it.
-    private static void executeIfOpen(Loop loop, Runnable task) {
+    static void executeIfOpen(Loop loop, Runnable task) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("event loop {} has ended: nobody waits for this response", loop.index(), e);
+            LOG.debug("event loop {} has ended: nobody waits for this task", loop.index(), e);
         }
     }
 

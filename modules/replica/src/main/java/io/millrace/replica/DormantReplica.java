@@ -47,6 +47,7 @@ public final class DormantReplica implements Replica {
 
     /// What a consumer gets at `offset`; null if only the log can tell.
     public ReadResult.@Nullable Done read(ReadContext.Consumer consumer, long offset) {
+        if (replication.isCutOff(state())) return new ReadResult.Refused(Errors.NOT_LEADER_OR_FOLLOWER, -1, -1);
         boolean isFollowing = state().hasLeader() && !isLeader();
         var error = consumer.mayReadFromFollower() && isFollowing && leadership.isInSyncOrEligible()
                 ? leadership.checkEpoch(consumer.leaderEpoch())

@@ -74,7 +74,8 @@ final class IsrUpdater {
     void addToIsr(DormantReplica replica, IsrMember follower) {
         boolean isAcceptable = image.get()
                 .node(follower.id())
-                .filter(node -> node.isActive() && node.epoch() == follower.epoch())
+                .filter(node ->
+                        node.mayJoinIsr(replica.leadership().hasEnoughInSync()) && node.epoch() == follower.epoch())
                 .isPresent();
         if (isAcceptable && !replica.state().inSync().contains(follower.id())) request(replica, List.of(follower));
     }

@@ -3,11 +3,15 @@ package io.millrace.replica;
 import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Node;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
-import java.util.function.IntPredicate;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a partition leader during one leader epoch: how far the followers have replicated, and which
@@ -163,13 +167,31 @@ final class LeaderState {
     }
 
     /// Whether the ISR stays as it is, and all followers that are up have this log.
-    boolean isSettled(long logStart, long logEnd, IntPredicate isUp) {
+    boolean isSettled(long logStart, long logEnd, ClusterImage image) {
         if (isRequestInFlight || leadership.isUnconfirmed()) return false;
         for (var follower : followers) {
-            boolean hasLog = follower.isInSync() && follower.durableEnd() >= logEnd && follower.logStart() >= logStart;
-            if (!hasLog && (follower.isRequiredForCommit() || isUp.test(follower.node()))) return false;
+            var node = image.node(follower.node()).filter(known -> !known.isFenced());
+            boolean staysOut = !follower.isRequiredForCommit()
+                    && node.filter(Node::isDemoted).isPresent();
+            boolean hasLog = (follower.isInSync() || staysOut)
+                    && follower.durableEnd() >= logEnd
+                    && follower.logStart() >= logStart;
+            if (!hasLog && (follower.isRequiredForCommit() || node.isPresent())) return false;
         }
         return true;
+    }
+
+    /// Passes on the node id of each follower, and the longest wait for it since the last call in milliseconds. Outside
+    /// the ISR only demoted nodes count, for their probation: other replicas are expected to be behind.
+    void pollWaits(ClusterImage image, long nowNs, ObjLongConsumer<Integer> action) {
+        for (var follower : followers) {
+            var waitMs = follower.pollWaitMs(nowNs);
+            if (waitMs.isPresent()
+                    && (follower.isInSync()
+                            || image.node(follower.node())
+                                    .filter(Node::isDemoted)
+                                    .isPresent())) action.accept(follower.node(), waitMs.getAsLong());
+        }
     }
 
     /// Passes on the followers that may have stopped fetching: they have something to do, and have not done it.
@@ -210,9 +232,29 @@ final class LeaderState {
         if (!isChanged && !isUnresolved) return null;
         isRequestInFlight = true;
         var state = leadership.state();
-        if (isChanged)
-            onChangeRequested(new IsrChange(id, state.leaderEpoch(), state.partitionEpoch(), List.copyOf(members)));
+        var successor = members.size() < leadership.minInSync() ? findSuccessor(image, nowNs, limits) : null;
+        var inSync = successor == null ? List.copyOf(members) : List.of(member(image, successor.node()));
+        if (isChanged) onChangeRequested(new IsrChange(id, state.leaderEpoch(), state.partitionEpoch(), inSync));
         return requestedChange;
+    }
+
+    /// The follower that should lead, instead of this node with too small an ISR; null if the others cannot go on
+    /// either. When all followers are stuck although the controller hears them, this node is the likely cause.
+    /// Followers that are only slow do not take over: they lack records that were acknowledged with `acks=1`.
+    ///
+    /// The successor starts as the only member of the ISR. So this replica stays eligible, in case it fails.
+    private @Nullable ReplicaProgress findSuccessor(ClusterImage image, long nowNs, ReplicaLagLimits limits) {
+        if (!limits.mayHandOver() || !image.level().includes(ClusterLevel.LEADER_HANDOVER)) return null;
+        var active = Arrays.stream(followers)
+                .filter(follower -> isAcceptable(image, follower))
+                .toList();
+        if (active.size() < leadership.minInSync()
+                || !active.stream().allMatch(follower -> follower.isStuckSince(nowNs - limits.timeNs() / 2)))
+            return null;
+        return active.stream()
+                .filter(ReplicaProgress::isInSync)
+                .max(Comparator.comparingLong(ReplicaProgress::durableEnd))
+                .orElse(null);
     }
 
     /// This ISR change was requested, and may still be applied.
@@ -230,11 +272,11 @@ final class LeaderState {
         return follower.logStart() >= logStart && follower.durableEnd() >= Math.max(highWatermark, epochStartOffset);
     }
 
-    /// Whether the controller would accept the follower: its node is active, and still in the broker epoch in
+    /// Whether the controller would accept the follower: its node may join, and still in the broker epoch in
     /// which it caught up.
-    private static boolean isAcceptable(ClusterImage image, ReplicaProgress follower) {
+    private boolean isAcceptable(ClusterImage image, ReplicaProgress follower) {
         return image.node(follower.node())
-                .map(node -> node.isActive() && node.epoch() == follower.brokerEpoch())
+                .map(node -> node.mayJoinIsr(leadership.hasEnoughInSync()) && node.epoch() == follower.brokerEpoch())
                 .orElse(false);
     }
 

@@ -363,7 +363,12 @@ public final class Partition implements Replica {
     /// Why an append would be refused; null when it would be accepted.
     @Nullable
     Refused appendRefusal(short acks) {
-        return isOffline ? offlineRefusal() : role.leadership().appendRefusal(acks);
+        if (isOffline) return offlineRefusal();
+        return isCutOff() ? ShardHealth.CUT_OFF : role.leadership().appendRefusal(acks);
+    }
+
+    public boolean isCutOff() {
+        return replication.isCutOff(state());
     }
 
     WriteMode writeMode() {

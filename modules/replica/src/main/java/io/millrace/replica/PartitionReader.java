@@ -275,6 +275,7 @@ public final class PartitionReader {
         if (partition.isOffline()) return Errors.KAFKA_STORAGE_ERROR;
         var leadership = partition.leadership();
         return switch (reader) {
+            case ReadContext.Consumer _ when partition.isCutOff() -> Errors.NOT_LEADER_OR_FOLLOWER;
             case ReadContext.Consumer consumer
             when consumer.mayReadFromFollower()
                     && partition.role().followerState() != null

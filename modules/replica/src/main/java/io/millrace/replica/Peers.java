@@ -8,6 +8,8 @@ import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.LeaderEndpoint;
 import io.millrace.rpc.ReplicationStream;
 import io.millrace.rpc.RpcChannel;
+import java.util.List;
+import java.util.Map;
 
 /// Access to the controller and the other nodes of the cluster. Any thread.
 public interface Peers {
@@ -38,6 +40,15 @@ public interface Peers {
     /// lead the partitions of `node`, and its replicas serve readers what they have. For this node itself it says
     /// whether there is no quorum for this reason.
     boolean isLost(int node);
+
+    /// Whether this node has been without the quorum for so long that other nodes may lead its partitions. Then it
+    /// sends clients elsewhere.
+    default boolean isCutOff() {
+        return false;
+    }
+
+    /// Passes on how long some partitions have waited for each follower, by node id.
+    default void reportCommitWaits(Map<Integer, List<Long>> waitsMs) {}
 
     /// The replication endpoint of a node that leads partitions. Connects with the first fetch.
     ///

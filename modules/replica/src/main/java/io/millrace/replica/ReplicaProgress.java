@@ -1,5 +1,7 @@
 package io.millrace.replica;
 
+import io.millrace.model.LongestWaits;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// The replication progress of one follower, as its leader knows it.
@@ -30,6 +32,12 @@ final class ReplicaProgress {
 
     private long goalNs;
     private long goalBytes;
+
+    /// When the durable offset last rose.
+    private long progressNs;
+
+    /// The longest time to a goal since [#pollWaitMs]; -1 if none was reached.
+    private long longestWaitNs = -1;
 
     /// The offset of the last fetch, since when it is the same, and how often it was fetched.
     private long fetchOffset = UNKNOWN;
@@ -99,8 +107,11 @@ final class ReplicaProgress {
     ///
     /// @param now this leader's log end
     void onDurable(long end, LogEnd now) {
+        boolean isFirstReport = durableEnd == UNKNOWN;
+        if (end > durableEnd) progressNs = now.atNs();
         durableEnd = Math.max(durableEnd, end);
         if (goalEnd == NO_GOAL || durableEnd < goalEnd) return;
+        if (!isFirstReport) longestWaitNs = Math.max(longestWaitNs, now.atNs() - goalNs);
         goalEnd = NO_GOAL;
         if (durableEnd < now.offset()) setGoalIfNone(now);
     }
@@ -117,6 +128,20 @@ final class ReplicaProgress {
     boolean isBehind(LogEnd now, ReplicaLagLimits limits) {
         if (goalEnd == NO_GOAL) return false;
         return now.atNs() - goalNs > limits.timeNs() || now.writtenBytes() - goalBytes > limits.bytes();
+    }
+
+    /// The longest wait for this follower since the last call; empty if there was none. The time in which it opens
+    /// its log does not count, nor a goal that a follower outside the ISR may never reach.
+    OptionalLong pollWaitMs(long nowNs) {
+        boolean isAwaited = isInSync && goalEnd != NO_GOAL && durableEnd != UNKNOWN;
+        var waits = new LongestWaits(longestWaitNs, isAwaited ? nowNs - goalNs : -1);
+        longestWaitNs = -1;
+        return waits.sampleMs();
+    }
+
+    /// Whether the follower has had records to copy since this time, and has not copied any.
+    boolean isStuckSince(long timeNs) {
+        return hasGoalBefore(timeNs) && progressNs < timeNs;
     }
 
     /// Whether the follower has yet to reach a goal that was set before this time.

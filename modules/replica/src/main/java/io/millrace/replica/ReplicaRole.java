@@ -164,7 +164,7 @@ final class ReplicaRole {
     /// Whether no other replica needs this replica now.
     boolean isSettled() {
         return leaderState != null
-                ? leaderState.isSettled(log.startOffset(), log.endOffset(), replication::isUp)
+                ? leaderState.isSettled(log.startOffset(), log.endOffset(), replication.image())
                 : followerState != null && followerState.isPaused();
     }
 

@@ -124,9 +124,16 @@ public final class Shard {
     }
 
     /// The node that clients should use as the leader of a partition. That is this node if it serves readers
-    /// [without a quorum][Partition#servesWithoutQuorum].
+    /// [without a quorum][Partition#servesWithoutQuorum]. A leader that is cut off does not know its successor.
     public int leaderForClients(PartitionState partition) {
+        if (partition.leader() == context.nodeId() && replication().isCutOff(partition))
+            return PartitionState.NO_LEADER;
         return lifecycle.replication().servesWithoutQuorum(partition) ? context.nodeId() : partition.leader();
+    }
+
+    /// See [Peers#isCutOff].
+    public boolean isCutOff() {
+        return context.peers().isCutOff();
     }
 
     /// Whether a node has ended together with the metadata quorum, which would otherwise have fenced it.

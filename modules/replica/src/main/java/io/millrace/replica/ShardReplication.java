@@ -49,6 +49,7 @@ final class ShardReplication {
     private final Consumer<Partition> reopener;
     private final IsrUpdater isrUpdater;
     private final LeaderNotices notices;
+    private final ShardHealth health;
     private final RemoteLogUpdater remoteLogs;
     private final BiConsumer<Partition, FollowerState.Action> truncator;
     private final Supplier<Shards> shards;
@@ -90,6 +91,7 @@ final class ShardReplication {
         this.reopener = reopener;
         this.isrUpdater = new IsrUpdater(context, loop, image, this::completeIsr);
         this.notices = new LeaderNotices(this, context.peers(), isrUpdater);
+        this.health = new ShardHealth(this, context.peers(), replicatedPartitions);
         this.shards = shards;
         this.remoteLogs = new RemoteLogUpdater(context, loop, image);
         this.truncator = truncator;
@@ -202,10 +204,10 @@ final class ShardReplication {
         return Shards.execute(loop, task);
     }
 
-    /// How long this loop has been running, in steps of [#CHECK_INTERVAL_NS]. Pauses of this process do not count,
-    /// so that followers are not found lagging because of them.
+    /// How long this loop has been replicating. Long pauses of this process do not count, so that followers are not
+    /// found lagging because of them.
     long runningNs() {
-        return runningNs;
+        return isTicking ? runningNs + Math.min(clock().monotonicNs() - lastTickNs, 2 * CHECK_INTERVAL_NS) : runningNs;
     }
 
     /// A partition has become leader or follower in a leader epoch.
@@ -217,6 +219,7 @@ final class ShardReplication {
         }
         replicatedPartitions.add(partition);
         startTicking();
+        health.scheduleCheck();
         isrUpdater.onEpochStart(partition);
         if (partition.isLeader()) notices.sendToAll(partition);
         if (partition.leadership().isUnconfirmed()) isrUpdater.scheduleCheck(partition);
@@ -333,6 +336,11 @@ final class ShardReplication {
         if (heldPartitions.isEmpty()) loop.schedule(HELD_RETRY_NS, this::releaseHeld);
         heldPartitions.add(partition);
         return false;
+    }
+
+    /// Whether this node is [cut off][Peers#isCutOff], and another node may lead this partition.
+    boolean isCutOff(PartitionState partition) {
+        return context.peers().isCutOff() && partition.replicas().size() > 1;
     }
 
     /// Whether this node serves the readers of a partition although there is no quorum: as its leader, or in place

@@ -31,7 +31,7 @@ public final class LeaderHints {
     /// leader, and the client can connect to the node that is.
     public Optional<PartitionState> leader(Uuid topicId, int partition, Errors code) {
         boolean hasOtherLeader = code == Errors.NOT_LEADER_OR_FOLLOWER || code == Errors.FENCED_LEADER_EPOCH;
-        if (!isSupported || !hasOtherLeader) return Optional.empty();
+        if (!isSupported || !hasOtherLeader || context.shard().isCutOff()) return Optional.empty();
         return context.image()
                 .readableTopic(topicId)
                 .flatMap(topic -> topic.partition(partition))

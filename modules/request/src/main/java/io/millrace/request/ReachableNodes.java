@@ -68,9 +68,9 @@ public final class ReachableNodes {
     }
 
     public Errors leaderError(PartitionState partition) {
-        if (!partition.hasLeader()) return Errors.LEADER_NOT_AVAILABLE;
+
         int leader = shard.leaderForClients(partition);
-        if (shard.isLost(leader)) return Errors.LEADER_NOT_AVAILABLE;
+        if (leader == PartitionState.NO_LEADER || shard.isLost(leader)) return Errors.LEADER_NOT_AVAILABLE;
         return nodesById.containsKey(leader) ? Errors.NONE : Errors.LISTENER_NOT_FOUND;
     }
 

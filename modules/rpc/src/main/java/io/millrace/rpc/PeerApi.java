@@ -47,6 +47,9 @@ public enum PeerApi {
     LEADER_NOTICES(20027),
     /// Whether a leader has the files of its partitions, before a former replica deletes its own.
     CHECK_LOGS(20028),
+
+    /// Finds out whether a node can be reached. Request and response have the health report of their sender.
+    PROBE(20029),
     /// What a node can contribute to a new metadata quorum.
     DESCRIBE_SURVIVOR(20030),
     /// Makes a node leave its metadata quorum for a new one.

@@ -6,6 +6,7 @@ import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.logdir.LogSummary;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.LogDirStatus;
+import io.millrace.model.LongestWaits;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -324,6 +325,11 @@ public final class LogDirectories implements AutoCloseable {
                 .filter(status -> status.state() == LogDirStatus.State.STALLED)
                 .findFirst()
                 .orElseGet(() -> spaceStatus(usable));
+    }
+
+    /// The waits for the slowest disk since the last call.
+    public LongestWaits pollWaits() {
+        return all().stream().map(LogDirectory::pollWaits).reduce(LongestWaits.NONE, LongestWaits::max);
     }
 
     /// @param usable directories that are writable or full

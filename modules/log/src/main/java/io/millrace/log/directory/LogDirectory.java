@@ -28,6 +28,7 @@ import io.millrace.logdir.PartitionName;
 import io.millrace.logdir.PostponedReplay;
 import io.millrace.logdir.WalReplay;
 import io.millrace.model.LogDirStatus;
+import io.millrace.model.LongestWaits;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -239,6 +240,12 @@ public final class LogDirectory implements AutoCloseable {
     /// Whether a write or sync has failed.
     public boolean hasFailed() {
         return context.health().failure() != null;
+    }
+
+    /// The waits for the disk since the last call. A disk that is full or has failed is not slow.
+    public LongestWaits pollWaits() {
+        var waits = context.stallDetector().pollWaits();
+        return hasSpace() && !hasFailed() ? waits : LongestWaits.NONE;
     }
 
     /// Whether the disk has space, and responds.

@@ -94,7 +94,7 @@ final class PlannedNode implements ReplicaCandidate {
         if (isDown() || isLost()) return "is down";
         if (isEmptied()) return "is being emptied";
         if (settings.isCordoned()) return "is cordoned";
-        return settings.mayLead() ? "is about to stop" : "is drained";
+        return settings.mayLead() ? "is demoted, cannot write or is about to stop" : "is drained";
     }
 
     boolean isLost() {

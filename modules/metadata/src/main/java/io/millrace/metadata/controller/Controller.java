@@ -79,7 +79,9 @@ public final class Controller {
             case ActivateNode activate -> NodeRules.activate(image, activate);
             case NodeCommand.ReportHeap report -> NodeRules.reportHeap(image, report);
             case FenceNode fence -> NodeRules.fence(image, fence);
-            case ResignNode resignation -> NodeRules.resign(image, resignation);
+            case ResignNode resignation -> NodeRules.resign(image, resignation, nowMs);
+            case NodeCommand.DemoteNode demote -> NodeRules.demote(image, demote, nowMs);
+            case NodeCommand.ReinstateNode reinstate -> NodeRules.reinstate(image, reinstate, nowMs);
             case UnregisterNode unregister -> NodeRemoval.unregister(image, unregister);
             case AlterIsr change -> IsrChangeRules.change(image, change);
             case ResetCorruptReplicas reset -> CorruptReplicaReset.reset(image, reset);

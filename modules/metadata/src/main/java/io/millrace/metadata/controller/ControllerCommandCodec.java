@@ -99,6 +99,7 @@ public final class ControllerCommandCodec {
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
+            case NodeCommand.DemoteNode _, NodeCommand.ReinstateNode _ -> ClusterLevel.DEMOTION;
             case LinkCommand _ -> ClusterLevel.LINKS;
             case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election
@@ -145,6 +146,17 @@ public final class ControllerCommandCodec {
                 out.uuid(incarnation);
                 out.number(heapBytes);
                 yield 80;
+            }
+            case NodeCommand.DemoteNode(int id, var incarnation, var evidence) -> {
+                out.number(id);
+                out.uuid(incarnation);
+                out.text(evidence);
+                yield 81;
+            }
+            case NodeCommand.ReinstateNode(int id, var incarnation) -> {
+                out.number(id);
+                out.uuid(incarnation);
+                yield 82;
             }
             case FenceNode(int id, var incarnation, var reason) -> {
                 out.number(id);
@@ -355,6 +367,8 @@ public final class ControllerCommandCodec {
             case 3 -> registerNode(in);
             case 4 -> new ActivateNode(in.number(), in.uuid());
             case 80 -> new NodeCommand.ReportHeap(in.number(), in.uuid(), in.longNumber());
+            case 81 -> new NodeCommand.DemoteNode(in.number(), in.uuid(), in.text());
+            case 82 -> new NodeCommand.ReinstateNode(in.number(), in.uuid());
             case 5 -> new FenceNode(in.number(), in.uuid(), in.text());
             case 6 -> new ResignNode(in.number(), in.uuid(), true);
             case 7 -> new UnregisterNode(in.number());

@@ -5,6 +5,7 @@ import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
 import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import java.util.HashSet;
@@ -24,7 +25,8 @@ final class IsrChangeRules {
         for (var change : command.partitions()) {
             boolean isDuplicate = duplicates.contains(change.partition());
             decisions.add(change.partition(), (topic, state) -> {
-                var code = isDuplicate ? Errors.INVALID_REQUEST : validate(image, command.leader(), change, state);
+                var code =
+                        isDuplicate ? Errors.INVALID_REQUEST : validate(image, command.leader(), change, topic, state);
                 var next = nextState(isrRules, topic, state, change, code);
                 boolean moved = code == Errors.NONE && next.leader() != state.leader();
                 return new Decision(moved ? Errors.NEW_LEADER_ELECTED : code, next);
@@ -48,7 +50,8 @@ final class IsrChangeRules {
         };
     }
 
-    private static Errors validate(ClusterImage image, int leader, IsrChange change, PartitionState state) {
+    private static Errors validate(
+            ClusterImage image, int leader, IsrChange change, Topic topic, PartitionState state) {
         // The leader has seen a later state than this image, so this node is no longer the controller.
         if (change.leaderEpoch() > state.leaderEpoch() || change.partitionEpoch() > state.partitionEpoch())
             return Errors.NOT_CONTROLLER;
@@ -59,21 +62,24 @@ final class IsrChangeRules {
         boolean isSet = new HashSet<>(members).size() == members.size();
         if (!isSet || !state.replicas().containsAll(members)) return Errors.INVALID_REQUEST;
         if (!members.contains(leader) && !canTakeOver(members, state)) return Errors.INVALID_REQUEST;
-        boolean allMay = change.inSync().stream().allMatch(member -> isEligibleForIsr(image, member, state.inSync()));
+        boolean hasEnough = state.inSync().size() >= MinInSyncReplicas.of(image, topic.name(), state);
+        boolean allMay =
+                change.inSync().stream().allMatch(member -> isEligibleForIsr(image, member, state.inSync(), hasEnough));
         return allMay ? Errors.NONE : Errors.INELIGIBLE_REPLICA;
     }
 
-    /// A leader that cannot open its log for now leaves itself out, so that one of the others leads. It stays an
-    /// eligible leader if they are too few. All of them must have every committed record.
+    /// A leader that cannot open its log, or has lost its followers, leaves itself out, so that another replica leads.
+    /// It stays an eligible leader if the others are too few. All of them must have every committed record.
     private static boolean canTakeOver(List<Integer> members, PartitionState state) {
         return !members.isEmpty() && members.stream().allMatch(state::isVerified);
     }
 
-    /// A node that has resigned may stay in the ISR, but not join it.
-    private static boolean isEligibleForIsr(ClusterImage image, IsrMember member, List<Integer> inSync) {
+    /// A node that may not join the ISR may still stay in it.
+    private static boolean isEligibleForIsr(
+            ClusterImage image, IsrMember member, List<Integer> inSync, boolean hasEnough) {
         var node = image.node(member.id()).orElse(null);
         if (node == null || node.isFenced()) return false;
-        if (!node.isActive() && !inSync.contains(member.id())) return false;
+        if (!node.mayJoinIsr(hasEnough) && !inSync.contains(member.id())) return false;
         return member.epoch() == IsrMember.UNKNOWN_EPOCH || member.epoch() == node.epoch();
     }
 }

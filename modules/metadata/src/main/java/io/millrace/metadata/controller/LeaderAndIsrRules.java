@@ -35,6 +35,8 @@ import java.util.stream.Stream;
 /// Invariant: the leader is live and in sync, and no replica in sync has a better [NodeFitness].
 /// Among equals, the current leader stays.
 ///
+/// Invariant: a demoted follower is in sync only where the ISR would be too small without it.
+///
 /// Invariant: a partition gets no leader while its topic awaits a backup, see [AdoptedTopics].
 final class LeaderAndIsrRules {
 
@@ -247,13 +249,22 @@ final class LeaderAndIsrRules {
                 state.leaderEpoch(),
                 state.partitionEpoch(),
                 replicas.move());
+        int minInSync = MinInSyncReplicas.of(image, topic.name(), next);
+        for (int id : inSync) {
+            if (id != leader && inSync.size() > minInSync && eligibility.isDemoted(id))
+                return withLeaderAndIsr(
+                        topic,
+                        state,
+                        replicas,
+                        inSync.stream().filter(other -> other != id).toList(),
+                        complete);
+        }
         // only the leader can confirm a new partition, see [IsrChangeRules]
         boolean isUnconfirmed = state.isUnconfirmed()
                 && inSync.equals(state.inSync())
                 && replicas.ids().equals(state.replicas());
         return isUnconfirmed
                 ? next.asUnconfirmed()
-                : next.withEligibleLeaders(complete, MinInSyncReplicas.of(image, topic.name(), next))
-                        .with(replicas.verification());
+                : next.withEligibleLeaders(complete, minInSync).with(replicas.verification());
     }
 }

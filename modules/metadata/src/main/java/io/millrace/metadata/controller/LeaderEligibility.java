@@ -5,19 +5,29 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.placement.NodeFitness;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// Ranks the nodes of a cluster as candidates for partition leaders.
 final class LeaderEligibility {
 
     private final Map<Integer, NodeFitness> fitnessByNode = new HashMap<>();
+    private final Set<Integer> demotedNodes = new HashSet<>();
 
     LeaderEligibility(ClusterImage image) {
-        for (var node : image.nodes()) fitnessByNode.put(node.id(), NodeFitness.of(image, node));
+        for (var node : image.nodes()) {
+            fitnessByNode.put(node.id(), NodeFitness.of(image, node));
+            if (node.isDemoted()) demotedNodes.add(node.id());
+        }
     }
 
     NodeFitness fitness(int id) {
         return fitnessByNode.getOrDefault(id, NodeFitness.UNAVAILABLE);
+    }
+
+    boolean isDemoted(int id) {
+        return demotedNodes.contains(id);
     }
 
     boolean isLive(int id) {

@@ -126,6 +126,14 @@ public sealed interface NodeCommand extends ControllerCommand {
     ///                   nothing changes while no other node is active
     record ResignNode(int id, Uuid incarnation, boolean isStopping) implements NodeCommand {}
 
+    /// Demotes a sick node, unless that would demote more than a minority. Response: [ControllerResponse.Done].
+    ///
+    /// @param evidence see [io.millrace.metadata.image.Demotion]
+    record DemoteNode(int id, Uuid incarnation, String evidence) implements NodeCommand {}
+
+    /// Ends a demotion, so that [ActivateNode] can follow. Response: [ControllerResponse.Done].
+    record ReinstateNode(int id, Uuid incarnation) implements NodeCommand {}
+
     /// Permanently removes a fenced node from the cluster; other nodes get its replicas. Response:
     /// [ControllerResponse.Done].
     ///

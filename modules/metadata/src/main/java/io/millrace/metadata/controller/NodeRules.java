@@ -13,9 +13,11 @@ import io.millrace.metadata.controller.NodeCommand.AllocateNodeId;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.health.Outliers;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Demotion;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
@@ -31,7 +33,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides node registration, fencing and resignation. [NodeRemoval] decides the permanent removal.
+/// Decides node registration, fencing, resignation and demotion. [NodeRemoval] decides the permanent removal.
 ///
 /// Invariant: a node leads partitions and is in ISRs only between its activation and its fencing. So it never
 /// leads in a leader epoch from before its start.
@@ -76,7 +78,10 @@ final class NodeRules {
         if (previous != null && !previous.isFenced() && diskLost)
             return ControllerResult.responseOnly(duplicateIdError(id));
 
-        var node = node(command, previous, NodeState.FENCED).withRoles(RoleRules.decide(image, command));
+        var node = node(command, previous, NodeState.FENCED)
+                .withRoles(RoleRules.decide(image, command))
+                .withDemotion(
+                        previous == null ? Demotion.NONE : previous.demotion().ended(nowMs));
         Rule restart = (isrRules, topic, state) -> {
             if (diskLost) return isrRules.withLostReplica(topic, state, id);
             boolean maybeLostRecords = !command.hasLostNothing() && acknowledgesBeforeFsync(image, topic, command);
@@ -110,7 +115,8 @@ final class NodeRules {
     }
 
     private static ControllerResult updateRegistration(Node before, RegisterNode command) {
-        var node = node(command, before, before.state()).withRoles(before.roles());
+        var node =
+                node(command, before, before.state()).withRoles(before.roles()).withDemotion(before.demotion());
         if (node.equals(before)) return ControllerResult.responseOnly(new Done());
         return new ControllerResult(List.of(new NodeRegistered(node)), new Done());
     }
@@ -138,7 +144,7 @@ final class NodeRules {
         if (node.isActive()) return ControllerResult.responseOnly(new Done());
         return changeNode(
                 image,
-                node.withState(NodeState.ACTIVE),
+                node.withState(node.isDemoted() ? NodeState.RESIGNED : NodeState.ACTIVE),
                 (isrRules, topic, state) -> state.hasLeader() && !state.inSync().contains(node.id())
                         ? state
                         : isrRules.withCurrentNodes(topic, state));
@@ -158,7 +164,7 @@ final class NodeRules {
 
     /// Moves the leaderships of a node to other replicas. The node stays in the ISR where too few others are in
     /// sync, so that producers are still served.
-    static ControllerResult resign(ClusterImage image, ResignNode command) {
+    static ControllerResult resign(ClusterImage image, ResignNode command, long nowMs) {
         int id = command.id();
         var error = validateIncarnation(image, id, command.incarnation());
         if (error != null) return ControllerResult.responseOnly(error);
@@ -167,12 +173,37 @@ final class NodeRules {
         boolean isLastActive = image.brokers().stream().noneMatch(other -> other.isActive() && other.id() != id);
         if (isLastActive && !command.isStopping())
             return ControllerResult.responseOnly(new ShutdownProgress(countLedPartitions(id, image)));
+        // a demoted node may join an ISR, but a node that stops must not
+        var demotion = command.isStopping() ? node.demotion().ended(nowMs) : node.demotion();
         var result = changeNode(
                 image,
-                node.withState(NodeState.RESIGNED),
+                node.withState(NodeState.RESIGNED).withDemotion(demotion),
                 (isrRules, topic, state) -> isrRules.withResignedNode(topic, state, id));
         var imageAfter = image.after(result.records(), image.index());
         return new ControllerResult(result.records(), new ShutdownProgress(countLedPartitions(id, imageAfter)));
+    }
+
+    static ControllerResult demote(ClusterImage image, NodeCommand.DemoteNode command, long nowMs) {
+        if (!image.level().includes(ClusterLevel.DEMOTION))
+            return ControllerResult.refused(Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete");
+        var error = validateIncarnation(image, command.id(), command.incarnation());
+        if (error != null) return ControllerResult.responseOnly(error);
+        var node = image.node(command.id()).orElseThrow();
+        if (node.isFenced() || node.isDemoted()) return ControllerResult.responseOnly(new Done());
+        if (!Outliers.isMinority(image, other -> other.isDemoted() || other.id() == node.id()))
+            return ControllerResult.refused(Errors.POLICY_VIOLATION, "only a minority of the nodes can be demoted");
+        return changeNode(
+                image,
+                node.withState(NodeState.RESIGNED).withDemotion(node.demotion().next(command.evidence(), nowMs)),
+                LeaderAndIsrRules::withCurrentNodes);
+    }
+
+    static ControllerResult reinstate(ClusterImage image, NodeCommand.ReinstateNode command, long nowMs) {
+        var error = validateIncarnation(image, command.id(), command.incarnation());
+        if (error != null) return ControllerResult.responseOnly(error);
+        var node = image.node(command.id()).orElseThrow();
+        return ControllerResult.done(
+                List.of(new NodeRegistered(node.withDemotion(node.demotion().ended(nowMs)))));
     }
 
     private static int countLedPartitions(int node, ClusterImage image) {

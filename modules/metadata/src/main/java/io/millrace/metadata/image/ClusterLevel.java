@@ -79,7 +79,11 @@ public enum ClusterLevel {
 
     /// Idle partitions go dormant, and nodes may be only controllers or only brokers. Older releases would take a
     /// dormant follower for lagging, and an empty replica without files for lost.
-    LARGE_CLUSTERS(20);
+    LARGE_CLUSTERS(20),
+
+    /// Nodes probe each other, and the controller demotes a sick node. Older releases know neither the probes nor a
+    /// [Demotion].
+    DEMOTION(21);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -106,7 +110,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = LARGE_CLUSTERS;
+    public static final ClusterLevel NEWEST = DEMOTION;
 
     private final short number;
 

@@ -63,6 +63,9 @@ public final class MetadataRecordCodec {
     /// The version of [NodeRegistered] with the roles and the size of the heap.
     private static final int HEAP_VERSION = 4;
 
+    /// The same with a [Demotion] too.
+    private static final int DEMOTION_VERSION = 5;
+
     private MetadataRecordCodec() {}
 
     /// @throws IllegalArgumentException when a text cannot be written as UTF-8
@@ -107,6 +110,7 @@ public final class MetadataRecordCodec {
         return switch (record) {
             case PartitionCreated created -> version(created.state());
             case PartitionChanged changed -> version(changed.state());
+            case NodeRegistered(var node) when !node.demotion().equals(Demotion.NONE) -> DEMOTION_VERSION;
             case NodeRegistered(var node) when node.heapBytes() > 0 -> HEAP_VERSION;
             case NodeRegistered(var node) when node.roles() != NodeRoles.COMBINED -> ROLES_VERSION;
             default -> version(type);
@@ -146,8 +150,10 @@ public final class MetadataRecordCodec {
             }
             case NodeRegistered(var node) -> {
                 ValueCodecs.write(node, out);
-                if (version(record, 2) >= ROLES_VERSION) ValueCodecs.write(node.roles(), out);
-                if (node.heapBytes() > 0) out.number(node.heapBytes());
+                int version = version(record, 2);
+                if (version >= ROLES_VERSION) ValueCodecs.write(node.roles(), out);
+                if (version >= HEAP_VERSION) out.number(node.heapBytes());
+                if (version >= DEMOTION_VERSION) ValueCodecs.write(node.demotion(), out);
                 yield 2;
             }
             case TopicCreated(var topic, var name) -> {
@@ -326,7 +332,7 @@ public final class MetadataRecordCodec {
     /// The newest version that this release reads.
     private static int lastVersion(int type) {
         return switch (type) {
-            case 2 -> HEAP_VERSION;
+            case 2 -> DEMOTION_VERSION;
             case 4, 5 -> VERIFICATION_VERSION;
             default -> version(type);
         };
@@ -335,7 +341,8 @@ public final class MetadataRecordCodec {
     private static Node node(int version, FieldReader in) {
         var node = ValueCodecs.node(in);
         if (version >= ROLES_VERSION) node = node.withRoles(ValueCodecs.roles(in));
-        return version == HEAP_VERSION ? node.withHeap(in.longNumber()) : node;
+        if (version >= HEAP_VERSION) node = node.withHeap(in.longNumber());
+        return version >= DEMOTION_VERSION ? node.withDemotion(ValueCodecs.demotion(in)) : node;
     }
 
     private static PartitionState state(int version, FieldReader in) {

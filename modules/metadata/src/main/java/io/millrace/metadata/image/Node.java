@@ -15,6 +15,7 @@ import org.apache.kafka.common.Uuid;
 /// @param state       whether it is active, resigned or fenced
 /// @param roles       whether it is a broker, a controller, or both
 /// @param heapBytes   the size of its heap; 0 until the node has reported it
+/// @param demotion    while it is in force, the node is not active
 public record Node(
         int id,
         Uuid incarnation,
@@ -23,7 +24,8 @@ public record Node(
         List<Endpoint> endpoints,
         NodeState state,
         NodeRoles roles,
-        long heapBytes) {
+        long heapBytes,
+        Demotion demotion) {
 
     public Node {
         endpoints = List.copyOf(endpoints);
@@ -31,7 +33,7 @@ public record Node(
 
     /// A node with both roles.
     public Node(int id, Uuid incarnation, Uuid directoryId, String rack, List<Endpoint> endpoints, NodeState state) {
-        this(id, incarnation, directoryId, rack, endpoints, state, NodeRoles.COMBINED, 0);
+        this(id, incarnation, directoryId, rack, endpoints, state, NodeRoles.COMBINED, 0, Demotion.NONE);
     }
 
     /// The broker epoch of this incarnation in Kafka's protocol. Never negative.
@@ -53,19 +55,35 @@ public record Node(
         return state == NodeState.ACTIVE;
     }
 
+    /// A demoted node copies its partitions, but leads and is in an ISR only where the others cannot do without it.
+    public boolean isDemoted() {
+        return demotion.isInForce();
+    }
+
+    /// Whether a replica of this node that has caught up may join an ISR.
+    ///
+    /// @param hasEnoughInSync whether the ISR has `min.insync.replicas` without it
+    public boolean mayJoinIsr(boolean hasEnoughInSync) {
+        return isActive() || (isDemoted() && !isFenced() && !hasEnoughInSync);
+    }
+
     public Optional<Endpoint> endpoint(String listener) {
         return endpoints.stream().filter(e -> e.listener().equals(listener)).findFirst();
     }
 
     public Node withState(NodeState state) {
-        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes);
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes, demotion);
     }
 
     public Node withRoles(NodeRoles roles) {
-        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes);
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes, demotion);
     }
 
     public Node withHeap(long heapBytes) {
-        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes);
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes, demotion);
+    }
+
+    public Node withDemotion(Demotion demotion) {
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes, demotion);
     }
 }

@@ -8,7 +8,7 @@ public enum NodeState {
     /// It serves requests.
     ACTIVE,
 
-    /// About to stop, or not able to write to its disk: it leads only partitions that no other node can lead, and
-    /// joins no ISR.
+    /// About to stop, demoted, or not able to write to its disk: it leads only partitions that no other node can
+    /// lead. See also [Node#mayJoinIsr].
     RESIGNED
 }

@@ -48,6 +48,16 @@ public final class ValueCodecs {
         return in.choice(NODE_ROLES);
     }
 
+    static void write(Demotion demotion, FieldWriter out) {
+        out.text(demotion.evidence());
+        out.number(demotion.count());
+        out.number(demotion.changedMs());
+    }
+
+    static Demotion demotion(FieldReader in) {
+        return new Demotion(in.text(), in.number(), in.longNumber());
+    }
+
     static Node node(FieldReader in) {
         return new Node(
                 in.number(), in.uuid(), in.uuid(), in.text(), in.list(() -> endpoint(in)), in.choice(NODE_STATES));

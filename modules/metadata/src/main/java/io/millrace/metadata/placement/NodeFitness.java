@@ -10,7 +10,7 @@ public enum NodeFitness {
     /// Active, but drained by an operator (`leadership.allowed=false`): it leads only what no other node can lead.
     DRAINED,
 
-    /// About to stop, or not able to write to its disk.
+    /// About to stop, demoted, or not able to write to its disk.
     RESIGNED,
 
     /// Fenced, or not registered.

@@ -41,6 +41,7 @@ class ClusterLevelTest {
         assertEquals(18, ClusterLevel.CONSISTENT_BACKUPS.number());
         assertEquals(19, ClusterLevel.COMPLETE_CUTOVERS.number());
         assertEquals(20, ClusterLevel.LARGE_CLUSTERS.number());
+        assertEquals(21, ClusterLevel.DEMOTION.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

@@ -16,7 +16,8 @@ import io.millrace.rpc.RemoteReplicationStream;
 import io.millrace.rpc.ReplicationStream;
 import io.millrace.rpc.RpcChannel;
 import io.millrace.rpc.RpcChannelFactory;
-import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /// Gives the partitions of this node access to the controller and to the other nodes.
 ///
@@ -26,8 +27,6 @@ import java.time.Duration;
 public record ClusterPeers(
         Quorum quorum, RpcChannelFactory channels, PeerAddresses addresses, RemoteLeaderEndpoint.Follower follower)
         implements Peers {
-
-    private static final Duration QUORUM_CONTACT_TIMEOUT = Quorum.MIN_SESSION_TIMEOUT.dividedBy(2);
 
     @Override
     public Promise<ControllerResponse> sendCommand(ControllerCommand command, Loop loop) {
@@ -42,13 +41,23 @@ public record ClusterPeers(
     /// A single node is its own quorum, and may always acknowledge.
     @Override
     public boolean mayAcknowledge(long index) {
-        return quorum.peers().hadQuorumContactWithin(QUORUM_CONTACT_TIMEOUT, index)
+        return quorum.peers().hadQuorumContactWithin(Quorum.CONTACT_TIMEOUT, index)
                 || quorum.image().nodes().size() < 2;
     }
 
     @Override
     public boolean isLost(int node) {
         return quorum.peers().isLost(node);
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return quorum.peers().health().isCutOff();
+    }
+
+    @Override
+    public void reportCommitWaits(Map<Integer, List<Long>> waitsMs) {
+        quorum.peers().health().onCommitWaits(waitsMs);
     }
 
     @Override

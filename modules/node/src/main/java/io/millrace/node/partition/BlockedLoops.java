@@ -16,8 +16,8 @@ public final class BlockedLoops {
 
     private static final Logger LOG = LoggerFactory.getLogger(BlockedLoops.class);
 
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-    private static final Duration MAX_ITERATION = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+    private static final Duration MAX_ITERATION = Duration.ofMillis(500);
 
     private final EventLoopGroup loops;
     private final Supplier<LogDirStatus> logDir;
@@ -38,7 +38,8 @@ public final class BlockedLoops {
     private void check() {
         loops.separateIfBlocked(MAX_SHARED_ITERATION);
         var status = logDir.get();
-        boolean areBlocked = status.state() == LogDirStatus.State.STALLED && loops.disconnectIfBlocked(MAX_ITERATION);
+        boolean areBlocked = (wereBlocked || status.state() == LogDirStatus.State.STALLED)
+                && loops.disconnectIfBlocked(MAX_ITERATION);
         if (areBlocked && !wereBlocked)
             LOG.warn("disconnecting clients, so that they use other nodes: {}", status.reason());
         wereBlocked = areBlocked;

@@ -24,6 +24,7 @@ import io.millrace.queue.sharestate.DeadLetterScans;
 import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.quorum.BalanceContext;
 import io.millrace.quorum.ElectionContext;
+import io.millrace.quorum.HealthContext;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.CompactionScheduler;
 import io.millrace.replica.PerShard;
@@ -162,6 +163,7 @@ public record BrokerRuntime(
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);
         quorum.peers().watchLoops(loops);
+        quorum.peers().health().start(new HealthContext(configs::serverValues, context.logDirectories()::pollWaits));
         quorum.peers()
                 .startElections(
                         new ElectionContext(configs::serverValues, configs::topicValues, new LeaderlessLogs(shards)));

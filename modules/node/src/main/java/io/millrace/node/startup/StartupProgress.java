@@ -5,6 +5,7 @@ import io.millrace.http.Readiness;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.LogDirStatus;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -17,6 +18,8 @@ public final class StartupProgress implements HealthChecks {
 
     private volatile List<String> waiting = STAGES;
     private volatile Supplier<LogDirStatus> logDir = () -> LogDirStatus.WRITABLE;
+
+    private volatile BooleanSupplier isCutOff = () -> false;
 
     /// Set by the main thread; the thread of a health check clears it once the replicas have caught up.
     private volatile LongSupplier laggingReplicas = () -> 0;
@@ -35,6 +38,11 @@ public final class StartupProgress implements HealthChecks {
         logDir = status;
     }
 
+    /// This node can tell whether it is cut off from the metadata quorum.
+    public void setCutOffCheck(BooleanSupplier check) {
+        isCutOff = check;
+    }
+
     /// This node is registered.
     public void setMetadata(int nodeId, Supplier<ClusterImage> image) {
         laggingReplicas = () -> countLaggingReplicas(nodeId, image.get());
@@ -42,14 +50,15 @@ public final class StartupProgress implements HealthChecks {
 
     @Override
     public Readiness ready() {
-        return new Readiness(waiting, logDir.get());
+        return new Readiness(isCutOff.getAsBoolean() ? List.of("quorum") : waiting, logDir.get());
     }
 
     /// Replicas that fall behind later do not count: under load, a load balancer could lose all nodes at once. A
-    /// node with a full disk cannot catch up, but serves readers.
+    /// node with a full disk cannot catch up, but serves readers. Nor does the quorum count: a node cannot tell
+    /// whether it is cut off, or the other machines have failed.
     @Override
     public Readiness caughtUp() {
-        var ready = ready();
+        var ready = new Readiness(waiting, logDir.get());
         if (!ready.isReady() || !ready.logDir().isWritable()) return ready;
         long lagging = laggingReplicas.getAsLong();
         if (lagging > 0) return new Readiness(List.of("replicas out of sync: " + lagging), ready.logDir());

@@ -85,7 +85,7 @@ final class PartitionDeliveries {
         // the view was deleted while the partition was being opened
         if (!partition.topicId().equals(sourceId(key)))
             return Promise.completed(new AcquireResult.Refused(Errors.UNKNOWN_TOPIC_ID));
-        if (!partition.isLeader()) {
+        if (!partition.isLeader() || partition.isCutOff()) {
             var code = partition.checkLeaderEpoch(-1);
             return Promise.completed(
                     new AcquireResult.Refused(code == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : code));

@@ -142,7 +142,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
     /// Whether the coordinator can be reloaded: the partition is open, and led by this node.
     boolean canReload() {
         var current = shard.partitionIfOpen(topicId, index);
-        return current != null && current.isLeader();
+        return current != null && current.isLeader() && !current.isCutOff();
     }
 
     /// Completes when the coordinator has failed and closed itself, with the error for its clients. Never
@@ -358,7 +358,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
 
     private void onPartitionChange() {
         if (isClosed || log.partition == null) return;
-        if (!log.partition.isLeader()) {
+        if (!log.partition.isLeader() || log.partition.isCutOff()) {
             closeFailed();
             return;
         }

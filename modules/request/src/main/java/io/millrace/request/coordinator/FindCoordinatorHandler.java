@@ -2,6 +2,7 @@ package io.millrace.request.coordinator;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
@@ -76,7 +77,9 @@ public final class FindCoordinatorHandler
                 .flatMap(image::topic)
                 .flatMap(topic -> topic.partition(
                         CoordinatorRuntime.partitionOf(key, topic.partitions().size())));
-        var leader = partition.flatMap(state -> image.node(state.leader()));
+        var leader = partition
+                .filter(state -> context.shard().leaderForClients(state) != PartitionState.NO_LEADER)
+                .flatMap(state -> image.node(state.leader()));
         var endpoint = leader.flatMap(node -> node.endpoint(context.connection().listenerName()));
         if (leader.isEmpty() || endpoint.isEmpty()) return notFound(context, key, Errors.COORDINATOR_NOT_AVAILABLE);
         return found(key, leader.get().id(), endpoint.get());

@@ -1,0 +1,76 @@
+package io.millrace.metadata.health;
+
+import io.millrace.metadata.image.FieldReader;
+import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.image.ValueCodecs;
+/// What a node observes: whom it reaches, and how long its commits wait for whom.
+///
+/// @param hasQuorum   whether it is in contact with the metadata quorum
+/// @param disk        the waits of commits for its slowest disk; null without recent commits
+/// @param unreachable the nodes that do not answer its probes
+/// @param followers   by node id, the followers of the partitions that it leads and has written lately
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+public record HealthReport(
+        Phase phase,
+        boolean hasQuorum,
+        @Nullable WaitRange disk,
+        boolean isDiskStalled,
+        List<Integer> unreachable,
+        SortedMap<Integer, Follower> followers) {
+
+    /// Encoded by position.
+    public enum Phase {
+        /// It is starting or stopping, and is neither judged nor a witness.
+        NOT_SERVING,
+        /// It has just started, so its code is not compiled yet.
+        COLD,
+        WARM
+    }
+
+    /// A follower, as its leader sees it.
+    ///
+    /// @param commits     how long the median partition waits until its records are durable there
+    /// @param roundTripMs of the quicker probes
+    public record Follower(WaitRange commits, long roundTripMs) {}
+
+    private static final List<Phase> PHASES = List.of(Phase.values());
+
+    public ByteBuffer encode() {
+        var out = new FieldWriter();
+        out.choice(phase, PHASES);
+        out.flag(hasQuorum);
+        out.optional(disk, range -> write(range, out));
+        out.flag(isDiskStalled);
+        ValueCodecs.ids(unreachable, out);
+        out.map(followers, node -> out.number(node), follower -> {
+            write(follower.commits(), out);
+            out.number(follower.roundTripMs());
+        });
+        return ByteBuffer.wrap(out.toBytes());
+    }
+
+    /// Ignores further bytes, so that later releases can add fields.
+    public static HealthReport decode(ByteBuffer bytes) {
+        var in = new FieldReader(bytes);
+        return new HealthReport(
+                in.choice(PHASES),
+                in.flag(),
+                in.optional(() -> range(in)),
+                in.flag(),
+                ValueCodecs.ids(in),
+                in.map(in::number, () -> new Follower(range(in), in.longNumber())));
+    }
+
+    private static void write(WaitRange range, FieldWriter out) {
+        out.number(range.lowMs());
+        out.number(range.highMs());
+    }
+
+    private static WaitRange range(FieldReader in) {
+        return new WaitRange(in.longNumber(), in.longNumber());
+    }
+}

@@ -1,0 +1,172 @@
+package io.millrace.quorum;
+
+import io.millrace.config.DemotionSettings;
+import io.millrace.metadata.health.DemotionPlanner;
+import io.millrace.metadata.health.HealthReport;
+import io.millrace.metadata.health.Observations;
+/// Exchanges [HealthReport]s with the other nodes, and concludes which nodes should be demoted, and whether this
+/// node is cut off. Reports travel in both directions of a probe, so even a controller that nobody can connect to
+/// learns of that. Runs on the quorum loop; the public methods are thread-safe.
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Node;
+import io.millrace.model.LongestWaits;
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import io.millrace.rpc.RpcCaller;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+public final class HealthMonitor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+    private static final long ROUND_MS = LongestWaits.SAMPLE_INTERVAL.toMillis();
+    private static final long COLD_MS = 30_000;
+
+    /// A complaint takes this long to arise. The rest of a session timeout confirms it.
+    private static final Duration DETECTION_TIME = Duration.ofMillis(1_750);
+
+    private final QuorumContext context;
+    private final Quorum quorum;
+    private final Loop quorumLoop;
+    private final HeartbeatSender heartbeats;
+    private final Observations observations = new Observations();
+    private final CommitWaits waits = new CommitWaits();
+    private final PeerProbes probes;
+    private final DemotionPlanner planner;
+    private final Consumer<Map<Integer, String>> planListener;
+    private long servingMs;
+    private long excludedMs;
+    private boolean isClosed;
+
+    /// Read by the event loops that answer probes.
+    private volatile HealthReport report =
+            new HealthReport(HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), new TreeMap<>());
+
+    /// Read by all event loops, and by the threads of health checks.
+    private volatile boolean isCutOff;
+
+    /// @param planListener gets the result of [DemotionPlanner#plan] in each round
+    HealthMonitor(
+            QuorumContext context,
+            Quorum quorum,
+            Loop quorumLoop,
+            PeerChannels channels,
+            HeartbeatSender heartbeats,
+            Consumer<Map<Integer, String>> planListener) {
+        this.context = context;
+        this.quorum = quorum;
+        this.quorumLoop = quorumLoop;
+        this.heartbeats = heartbeats;
+        this.planListener = planListener;
+        this.probes = new PeerProbes(channels, this::nowMs, observations);
+        this.planner =
+                new DemotionPlanner(observations, context.sessionTimeout().minus(DETECTION_TIME));
+    }
+
+    /// Starts the rounds. Until then this node only answers probes.
+    public void start(HealthContext health) {
+        execute(() -> runRound(health));
+    }
+
+    private void runRound(HealthContext health) {
+        if (isClosed) return;
+        quorumLoop.schedule(LongestWaits.SAMPLE_INTERVAL.toNanos(), () -> runRound(health));
+        var image = quorum.image();
+        var settings = health.serverValues().apply(image);
+        boolean isEnabled = image.level().includes(ClusterLevel.DEMOTION) && settings.get(DemotionSettings.ENABLE);
+        long nowMs = nowMs();
+        if (heartbeats.isReady()) servingMs += ROUND_MS;
+        waits.sample(health.diskWaits().get(), nowMs);
+        report = new HealthReport(
+                phase(),
+                heartbeats.hadQuorumContactWithin(Quorum.CONTACT_TIMEOUT, Long.MAX_VALUE),
+                waits.disk(nowMs),
+                heartbeats.isDiskStalled(),
+                probes.unreachable(),
+                waits.followers(probes, nowMs));
+        observations.onReport(context.nodeId(), report, nowMs);
+        probes.sendRound(
+                isEnabled ? peersToProbe(image) : new TreeSet<>(),
+                node -> !report.hasQuorum() || image.properties().voters().contains(node),
+                report);
+        updateCutOff(isEnabled && !report.hasQuorum() && mayOthersGoOn(image, nowMs));
+        planListener.accept(
+                isEnabled
+                        ? planner.plan(
+                                image, quorum.peers().controllerId(), settings.get(DemotionSettings.PROBATION), nowMs)
+                        : Map.of());
+    }
+
+    private HealthReport.Phase phase() {
+        if (!heartbeats.isReady()) return HealthReport.Phase.NOT_SERVING;
+        return servingMs < COLD_MS ? HealthReport.Phase.COLD : HealthReport.Phase.WARM;
+    }
+
+    /// Without the quorum, this node does not know who is still fenced.
+    private SortedSet<Integer> peersToProbe(ClusterImage image) {
+        var peers = new TreeSet<Integer>();
+        for (var node : image.nodes()) if (!node.isFenced() || !report.hasQuorum()) peers.add(node.id());
+        peers.remove(context.nodeId());
+        return peers;
+    }
+
+    /// Whether another broker may have a quorum. If none can, clients have nowhere better to go.
+    private boolean mayOthersGoOn(ClusterImage image, long nowMs) {
+        Predicate<Integer> mayHaveQuorum = node ->
+                observations.report(node, nowMs).map(HealthReport::hasQuorum).orElse(!probes.hasStopped(node));
+        var voters = image.properties().voters();
+        return voters.stream().filter(mayHaveQuorum).count() > voters.size() / 2
+                && image.brokers().stream().map(Node::id).anyMatch(mayHaveQuorum);
+    }
+
+    /// This node counts as cut off from about the time at which the controller fences it.
+    private void updateCutOff(boolean isExcluded) {
+        excludedMs = isExcluded ? excludedMs + ROUND_MS : 0;
+        boolean wasCutOff = isCutOff;
+        isCutOff = excludedMs
+                > context.sessionTimeout().minus(Quorum.CONTACT_TIMEOUT).toMillis() + ROUND_MS;
+        if (isCutOff && !wasCutOff)
+            LOG.warn("this node is cut off from the metadata quorum, and sends clients to other nodes");
+        else if (wasCutOff && !isCutOff) LOG.info("this node serves clients again");
+    }
+
+    /// Whether this node has lost contact with the quorum, while other nodes may lead its partitions.
+    public boolean isCutOff() {
+        return isCutOff;
+    }
+
+    /// An event loop has measured how long some of its partitions wait for each follower, by node id.
+    public void onCommitWaits(Map<Integer, List<Long>> waitsMs) {
+        execute(() -> waits.add(waitsMs));
+    }
+
+    /// Runs on the event loop of the connection.
+    Promise<ByteBuffer> onProbe(RpcCaller caller, ByteBuffer body) {
+        var received = HealthReport.decode(body);
+        execute(() -> observations.onReport(caller.nodeId(), received, nowMs()));
+        return Promise.completed(report.encode());
+    }
+
+    private void execute(Runnable task) {
+        QuorumRequestHandler.executeIfOpen(quorumLoop, task);
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(quorum.clock().monotonicNs());
+    }
+
+    void close() {
+        isClosed = true;
+    }
+}
