@@ -60,6 +60,9 @@ final class NodeLivenessMonitor {
     /// caught up.
     private static final Duration PREFERRED_ELECTION_INTERVAL = Duration.ofMinutes(1);
 
+    /// For so many plans, a sick controller leaves its demotion to its successor: an entry would delay the handover.
+    private static final int HANDOVER_ROUNDS = 10;
+
     private final int self;
     private final Duration sessionTimeout;
     private final Loop quorumLoop;
@@ -82,7 +85,10 @@ final class NodeLivenessMonitor {
     private final Map<Integer, ControllerCommand> pendingCommands = new HashMap<>();
 
     private boolean canWrite = true;
-    private boolean isSick;
+
+    /// In how many plans in a row this node has been.
+    private int sickRounds;
+
     private boolean isStopped;
 
     NodeLivenessMonitor(
@@ -219,14 +225,17 @@ final class NodeLivenessMonitor {
 
     /// Whether another voter should be the controller.
     boolean mustHandOver() {
-        return isSick || !canWrite || !VoterSelection.isCandidate(metadataCache.newest(), self);
+        return sickRounds > 0 || !canWrite || !VoterSelection.isCandidate(metadataCache.newest(), self);
     }
 
     /// Demotes the nodes of `plan`, after it has made room by reinstating all others.
     ///
     /// @param plan the evidence, by node id
     void applyDemotions(Map<Integer, String> plan) {
-        isSick = plan.containsKey(self);
+        sickRounds = plan.containsKey(self) ? sickRounds + 1 : 0;
+        // it may be this node's fault that it has heard nobody
+        if (sickRounds == 1) sessions = new NodeSessions(sessionTimeout);
+        if (sickRounds > 0 && sickRounds <= HANDOVER_ROUNDS) return;
         var undecided = metadataCache.newest().nodes().stream()
                 .filter(node ->
                         node.isDemoted() != plan.containsKey(node.id()) && !pendingCommands.containsKey(node.id()))

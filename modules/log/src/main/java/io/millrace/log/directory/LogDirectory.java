@@ -32,7 +32,6 @@ import io.millrace.model.LongestWaits;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -280,28 +279,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /// The partitions that have a directory here. Other directories are left alone. Blocks.
     public List<StoredPartition> storedPartitions() throws IOException {
-        var partitions = new ArrayList<StoredPartition>();
-        for (var directoryName : disk.list(dir)) {
-            var path = dir.resolve(directoryName);
-            if (!disk.isDirectory(path) || directoryName.endsWith(PartitionName.DELETE_SUFFIX)) continue;
-            var name = PartitionName.parse(directoryName);
-            if (name.isEmpty()) continue;
-            try {
-                var topicId = PartitionMetadataFile.read(disk, path);
-                if (topicId.isEmpty()) {
-                    LOG.warn(
-                            "partition directory {} is ignored: its partition.metadata is missing, so its topic is"
-                                    + " unknown",
-                            path);
-                } else {
-                    partitions.add(
-                            new StoredPartition(name.get().topic(), name.get().partition(), topicId.get(), path));
-                }
-            } catch (IOException e) {
-                LOG.warn("partition directory {} is ignored: {}", path, e.getMessage());
-            }
-        }
-        return partitions;
+        return StoredPartition.listIn(dir, disk);
     }
 
     /// Opens and recovers the log of a partition on a file thread, or creates it. The result is passed to

@@ -388,28 +388,49 @@ public final class RatisMetadataLog implements MetadataLog {
         return RatisConfig.MAX_ENTRY_BYTES;
     }
 
-    /// The other voters need not wait for the election timeout then.
+    /// A node that the new leader cannot connect to would go on leading until its election timeout. So it steps down
+    /// if no voter follows it any more.
     @Override
     public void transferLeadership(List<Integer> candidates) {
+        if (!askSuccessor(candidates)) return;
+        var state = state();
+        boolean isDeposed = state.leader() == RatisPeerNames.nodeId(peerId)
+                && state.voterStatuses().stream()
+                        .allMatch(voter ->
+                                voter.node() == state.leader() || voter.contactAgeMs() > TRANSFER_TIMEOUT_MS / 2);
+        try {
+            if (isDeposed)
+                running()
+                        .transferLeadership(
+                                new TransferLeadershipRequest(clientId, peerId, groupId, 0, null, TRANSFER_TIMEOUT_MS));
+        } catch (IOException e) {
+            LOG.info("could not step down as the leader of the metadata log: {}", cause(e));
+        }
+    }
+
+    /// Lets a candidate start an election, without waiting for the election timeout. Returns whether it was asked.
+    private boolean askSuccessor(List<Integer> candidates) {
         try {
             var successor = voter().state().voterStatuses().stream()
                     .filter(voter -> candidates.contains(voter.node()) && voter.node() != RatisPeerNames.nodeId(peerId))
                     .min(Comparator.comparingLong(VoterStatus::contactAgeMs));
-            if (successor.isEmpty() || !running().getDivision(groupId).getInfo().isLeader()) return;
+            if (successor.isEmpty() || !running().getDivision(groupId).getInfo().isLeader()) return false;
             var to = RatisPeerNames.peerId(successor.get().node());
             var request = new TransferLeadershipRequest(clientId, peerId, groupId, 0, to, TRANSFER_TIMEOUT_MS);
             var reply = running().transferLeadership(request);
             if (reply.isSuccess()) LOG.info("transferred the leadership of the metadata log to {}", to);
             else LOG.info("could not transfer the leadership of the metadata log to {}; the voters elect a leader", to);
+            return true;
         } catch (IOException e) {
             LOG.info("could not transfer the leadership of the metadata log; the voters elect a leader: {}", cause(e));
+            return false;
         }
     }
 
     @Override
     public void close() {
         if (closed) return;
-        transferLeadership(state().voters());
+        askSuccessor(state().voters());
         closed = true;
         var thread = proposer;
         if (thread != null) thread.interrupt();
