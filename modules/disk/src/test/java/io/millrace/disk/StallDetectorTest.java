@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.LongestWaits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class StallDetectorTest {
@@ -109,5 +111,19 @@ class StallDetectorTest {
             pass(100);
             assertFalse(detector.isStalled());
         }
+    }
+
+    @Test
+    void onlyCommitsAndWritesThatHangShowHowSlowTheDiskIs() {
+        detector.begin().close();
+        var commit = detector.begin();
+        pass(100);
+        assertEquals(OptionalLong.empty(), detector.pollWaits().sampleMs());
+        pass(400);
+        assertEquals(OptionalLong.of(500), detector.pollWaits().sampleMs());
+        pass(300);
+        commit.closeCommit();
+        assertEquals(OptionalLong.of(800), detector.pollWaits().sampleMs());
+        assertEquals(LongestWaits.NONE, detector.pollWaits());
     }
 }

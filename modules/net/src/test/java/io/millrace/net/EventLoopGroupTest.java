@@ -67,7 +67,15 @@ class EventLoopGroupTest {
             server.loops.get(1).execute(() -> awaitUninterruptibly(resume));
             TestServer.await("the loop is blocked", () -> server.loops.disconnectIfBlocked(Duration.ofMillis(50)));
             for (var peer : List.of(first, second)) assertThrows(EOFException.class, peer::receiveNumber);
+            try (var late = server.connect()) {
+                assertThrows(EOFException.class, late::receiveNumber);
+            }
             resume.countDown();
+            assertFalse(server.loops.disconnectIfBlocked(Duration.ofSeconds(30)));
+            try (var next = server.connect()) {
+                next.send(8);
+                assertEquals(8, next.receiveNumber());
+            }
         }
     }
 

@@ -18,6 +18,7 @@
 /// - Entry point: [Quorum], [QuorumContext], [QuorumPeers], [JoinResult], [QuorumView]
 /// - Controller on this node: [LocalController], [ControllerTerm], [NodeLivenessMonitor], [NodeSessions],
 ///   [LoopPing], [VoterReconfiguration], [ReplicaRemovals], [DiskAwareElections]
+/// - Sick nodes: [HealthMonitor], [HealthContext], [PeerProbes], [CommitWaits]
 /// - Balancing the cluster: [ClusterBalancer], [BalanceContext], [LoadQuery], [NodeAbsences]
 /// - Disk quotas: [DiskQuotaMonitor], [DiskQuotaMetrics]
 /// - Controller on another node: [ControllerLocator], [ControllerForwarder], [HeartbeatSender], [MetadataFetcher]

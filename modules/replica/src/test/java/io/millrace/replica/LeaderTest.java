@@ -9,6 +9,8 @@ import io.millrace.log.EpochEnd;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
 import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.Node;
@@ -21,6 +23,7 @@ import io.millrace.rpc.DurableOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +123,53 @@ class LeaderTest extends ReplicationTest {
         assertInstanceOf(AppendResult.Appended.class, waiting.value());
         assertEquals(3, partition.highWatermark());
         assertNull(peers.requestedIsr());
+    }
+
+    @Test
+    void theWaitForEachFollowerIsReported() {
+        reportDurable(2, 0);
+        reportDurable(3, 0);
+        append(60_000);
+        reportDurable(2, 3);
+        pass(500);
+        assertEquals(Map.of(2, List.of(0L), 3, List.of(500L)), peers.commitWaitsMs);
+    }
+
+    @Test
+    void aLeaderWhoseFollowersAreAllStuckHandsOverToTheMostAdvanced() {
+        fixture.change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.LEADER_HANDOVER.number()));
+        append(60_000);
+        reportDurable(2, 1);
+        reportDurable(3, 2);
+        pass(11_000);
+        assertEquals(List.of(3), peers.requestedIsr());
+    }
+
+    @Test
+    void followersThatAreOnlySlowDoNotTakeOver() {
+        fixture.change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.LEADER_HANDOVER.number()));
+        append(60_000);
+        reportDurable(2, 1);
+        reportDurable(3, 1);
+        pass(8_000);
+        reportDurable(3, 2);
+        pass(3_000);
+        assertEquals(List.of(1), peers.requestedIsr());
+    }
+
+    @Test
+    void aLeaderThatIsCutOffSendsClientsElsewhereUntilItHasTheQuorumAgain() {
+        var waiting = append(60_000);
+        peers.isCutOff = true;
+        pass(500);
+        assertRefused(Errors.NOT_LEADER_OR_FOLLOWER, waiting);
+        assertRefused(Errors.NOT_LEADER_OR_FOLLOWER, append(60_000));
+        assertEquals(PartitionState.NO_LEADER, fixture.shard.leaderForClients(state));
+        peers.isCutOff = false;
+        var later = append(60_000);
+        reportDurable(2, 6);
+        reportDurable(3, 6);
+        assertInstanceOf(AppendResult.Appended.class, later.value());
     }
 
     /// If a replica that still had them became leader, they would be back.

@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,11 @@ final class ManualPeers implements Peers {
 
     /// Whether the quorum has responded recently.
     boolean hasQuorumContact = true;
+
+    boolean isCutOff;
+
+    /// The last report, by follower.
+    Map<Integer, List<Long>> commitWaitsMs = Map.of();
 
     /// The state of the partition at the controller. If set, a [LeadershipCheck] gets it at once.
     @Nullable
@@ -109,6 +115,16 @@ final class ManualPeers implements Peers {
     @Override
     public boolean isLost(int node) {
         return lostNodes.contains(node);
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return isCutOff;
+    }
+
+    @Override
+    public void reportCommitWaits(Map<Integer, List<Long>> waitsMs) {
+        commitWaitsMs = waitsMs;
     }
 
     @Override

@@ -160,6 +160,8 @@ class ControllerCommandCodecTest {
             new RegisterNode(3, ID, Uuid.ONE_UUID, "a", List.of(), false).withPageCacheDefault(true),
             new ActivateNode(3, ID),
             new NodeCommand.ReportHeap(3, ID, 8L << 30),
+            new NodeCommand.DemoteNode(3, ID, "it is slow"),
+            new NodeCommand.ReinstateNode(3, ID),
             new FenceNode(3, ID, "it was not heard of"),
             new ResignNode(3, ID, true),
             new ResignNode(3, ID, false),

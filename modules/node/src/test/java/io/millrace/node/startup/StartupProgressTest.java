@@ -32,6 +32,15 @@ class StartupProgressTest {
     }
 
     @Test
+    void aNodeThatIsCutOffIsNotReadyButStaysCaughtUp() {
+        start();
+        partition = PartitionState.ofReplicas(REPLICAS);
+        progress.setCutOffCheck(() -> true);
+        assertEquals(List.of("quorum"), progress.ready().waiting());
+        assertTrue(progress.caughtUp().isReady());
+    }
+
+    @Test
     void fallingBehindLaterDoesNotCount() {
         start();
         partition = PartitionState.ofReplicas(REPLICAS);

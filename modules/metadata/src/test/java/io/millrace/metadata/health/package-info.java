@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.metadata.health;
+
+import org.jspecify.annotations.NullMarked;
