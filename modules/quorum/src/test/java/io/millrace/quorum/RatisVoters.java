@@ -27,6 +27,7 @@ final class RatisVoters implements VotersEnvironment {
     private StorageFactory storageFactory;
     private final Map<Integer, MetadataLog> logs = new ConcurrentHashMap<>();
     private final Set<Integer> isolatedNodes = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> unreachableNodes = ConcurrentHashMap.newKeySet();
     private final AtomicInteger undeliveredCount = new AtomicInteger();
     private volatile long responseDelayNs;
 
@@ -72,6 +73,11 @@ final class RatisVoters implements VotersEnvironment {
         return undeliveredCount.get();
     }
 
+    /// The node gets no more requests, but still gets the responses to its own.
+    void makeUnreachable(int node) {
+        unreachableNodes.add(node);
+    }
+
     /// Delays all later responses.
     void delayResponses(int ms) {
         responseDelayNs = TimeUnit.MILLISECONDS.toNanos(ms);
@@ -87,6 +93,7 @@ final class RatisVoters implements VotersEnvironment {
                     throw new IOException("there is no node " + to);
                 }
                 checkConnected(node, to);
+                if (unreachableNodes.contains(to)) throw new IOException("unreachable");
                 var response = responseOf(receiver, message);
                 long arrivesNs = System.nanoTime() + responseDelayNs;
                 while (System.nanoTime() < arrivesNs) LockSupport.parkNanos(arrivesNs - System.nanoTime());

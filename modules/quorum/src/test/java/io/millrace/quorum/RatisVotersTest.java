@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,6 +56,20 @@ class RatisVotersTest extends VotersContract {
         commit("after");
         untilAllRead(List.of("before", "after"));
         assertFalse(slow.leads(), slow::toString);
+    }
+
+    @Test
+    void aLeaderThatItsSuccessorCannotReachStepsDown() throws IOException {
+        threeWithoutFailover();
+        var before = leader();
+        var successor = followersOf(before).getFirst();
+        voters.makeUnreachable(before.node());
+
+        voters.runUntil(() -> {
+            before.log().transferLeadership(List.of(successor.node()));
+            return !before.leads();
+        });
+        assertEquals(successor.node(), leader().node());
     }
 
     /// A late response says nothing about the current state of the other voters.

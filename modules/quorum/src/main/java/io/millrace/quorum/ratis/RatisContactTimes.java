@@ -1,6 +1,7 @@
 package io.millrace.quorum.ratis;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +14,9 @@ final class RatisContactTimes {
 
     private final Map<Integer, Long> lastRequestNs = new ConcurrentHashMap<>();
 
+    /// Replaced by the thread that hands over, and completed by the threads that send appends.
+    private volatile CompletableFuture<Void> refusal = new CompletableFuture<>();
+
     /// The current time, to be passed to [#onResponse] later.
     long nowNs() {
         return System.nanoTime();
@@ -23,6 +27,17 @@ final class RatisContactTimes {
     /// @param requestNs when the request was sent
     void onResponse(int node, long requestNs) {
         lastRequestNs.merge(node, requestNs, (previous, current) -> current - previous > 0 ? current : previous);
+    }
+
+    /// A voter has refused this leader, because it is in a later term.
+    void onRefusal() {
+        refusal.complete(null);
+    }
+
+    /// Completes with the next [#onRefusal]; for one caller at a time.
+    CompletableFuture<Void> nextRefusal() {
+        refusal = new CompletableFuture<>();
+        return refusal;
     }
 
     /// How long ago the last request that `node` responded to was sent; [Long#MAX_VALUE] for a voter that has

@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -389,48 +390,40 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     /// A node that the new leader cannot connect to would go on leading until its election timeout. So it steps down
-    /// if no voter follows it any more.
+    /// as soon as a voter refuses it.
     @Override
     public void transferLeadership(List<Integer> candidates) {
-        if (!askSuccessor(candidates)) return;
-        var state = state();
-        boolean isDeposed = state.leader() == RatisPeerNames.nodeId(peerId)
-                && state.voterStatuses().stream()
-                        .allMatch(voter ->
-                                voter.node() == state.leader() || voter.contactAgeMs() > TRANSFER_TIMEOUT_MS / 2);
-        try {
-            if (isDeposed)
-                running()
-                        .transferLeadership(
-                                new TransferLeadershipRequest(clientId, peerId, groupId, 0, null, TRANSFER_TIMEOUT_MS));
-        } catch (IOException e) {
-            LOG.info("could not step down as the leader of the metadata log: {}", cause(e));
-        }
+        transferLeadership(candidates, contactTimes.nextRefusal());
     }
 
-    /// Lets a candidate start an election, without waiting for the election timeout. Returns whether it was asked.
-    private boolean askSuccessor(List<Integer> candidates) {
+    /// Lets a candidate start an election, without waiting for the election timeout.
+    ///
+    /// @param deposed makes this node step down, if it completes before the transfer
+    private void transferLeadership(List<Integer> candidates, CompletableFuture<Void> deposed) {
         try {
             var successor = voter().state().voterStatuses().stream()
                     .filter(voter -> candidates.contains(voter.node()) && voter.node() != RatisPeerNames.nodeId(peerId))
                     .min(Comparator.comparingLong(VoterStatus::contactAgeMs));
-            if (successor.isEmpty() || !running().getDivision(groupId).getInfo().isLeader()) return false;
+            if (successor.isEmpty() || !running().getDivision(groupId).getInfo().isLeader()) return;
             var to = RatisPeerNames.peerId(successor.get().node());
-            var request = new TransferLeadershipRequest(clientId, peerId, groupId, 0, to, TRANSFER_TIMEOUT_MS);
-            var reply = running().transferLeadership(request);
-            if (reply.isSuccess()) LOG.info("transferred the leadership of the metadata log to {}", to);
-            else LOG.info("could not transfer the leadership of the metadata log to {}; the voters elect a leader", to);
-            return true;
-        } catch (IOException e) {
+            var transfer = running().transferLeadershipAsync(transferRequest(to));
+            CompletableFuture.anyOf(transfer, deposed).join();
+            if (!transfer.isDone()) running().transferLeadership(transferRequest(null));
+            LOG.info("asked {} to take over the leadership of the metadata log", to);
+        } catch (IOException | CompletionException e) {
             LOG.info("could not transfer the leadership of the metadata log; the voters elect a leader: {}", cause(e));
-            return false;
         }
+    }
+
+    /// @param successor null to step down
+    private TransferLeadershipRequest transferRequest(@Nullable RaftPeerId successor) {
+        return new TransferLeadershipRequest(clientId, peerId, groupId, 0, successor, TRANSFER_TIMEOUT_MS);
     }
 
     @Override
     public void close() {
         if (closed) return;
-        askSuccessor(state().voters());
+        transferLeadership(state().voters(), new CompletableFuture<>());
         closed = true;
         var thread = proposer;
         if (thread != null) thread.interrupt();

@@ -205,6 +205,7 @@ public final class RatisRpc implements RpcType {
             // this thread to end, and for five seconds the voter could neither vote nor follow. A deposed leader
             // finds out soon anyway: by the missing contact, or from the next leader.
             if (response.getResult() == AppendResult.NOT_LEADER) {
+                contactTimes.onRefusal();
                 throw new IOException("another node leads in term " + response.getTerm());
             }
             contactTimes.onResponse(receiverId(request.getServerRequest()), requestNs);
