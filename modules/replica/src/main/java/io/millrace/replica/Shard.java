@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.LogPosition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.LogDirStatus;
@@ -202,7 +203,20 @@ public final class Shard {
         if (slot == null) return Promise.completed(new LookupResult.Unavailable(lookupError(topic, index)));
         if (slot.partition != null) slot.partition.usage().onUsed();
         lifecycle.open(slot);
+        if (slot.isLogOnFileThread() && hasGivenWay(slot.id))
+            return Promise.completed(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
         return slot.whenOpen();
+    }
+
+    /// Whether this node has resigned, and another node leads the partition. Then no client should wait for this
+    /// disk, which may take seconds to truncate the log.
+    private boolean hasGivenWay(PartitionId id) {
+        return image.node(context.nodeId())
+                        .filter(node -> node.state() == NodeState.RESIGNED)
+                        .isPresent()
+                && image.partition(id)
+                        .filter(state -> state.hasLeader() && state.leader() != context.nodeId())
+                        .isPresent();
     }
 
     /// The same with a timeout: after `timeoutNs` the client gets a retriable error.

@@ -12,8 +12,11 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Verification;
 import io.millrace.model.PurgePoint;
@@ -27,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,6 +133,17 @@ class FollowerTest extends ReplicationTest {
         fetched(batch(3, 2), 3, 0);
         assertEquals(6, partition().logEndOffset());
         assertEquals(2, partition().offsetSearch().epochs().epochOf(4));
+    }
+
+    @Test
+    void clientsDoNotWaitWhileANodeThatHasResignedTruncatesItsLog() {
+        fetched(batch(0, 1), 0, 0);
+        fixture.change(
+                new NodeRegistered(new Node(1, Uuid.ZERO_UUID, Uuid.ONE_UUID, "", List.of(), NodeState.RESIGNED)));
+        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 0, 0, 1, 0, NOTHING));
+        assertEquals(
+                new Shard.LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER),
+                fixture.shard.find(ReplicaFixture.ORDERS, 0).value());
     }
 
     @Test
