@@ -65,4 +65,10 @@ public interface RequestSender {
     default <R extends ApiMessage> R send(Call<R> call) throws UnansweredException, InterruptedException {
         return send(call, timeout());
     }
+
+    /// Sends a request that every node can answer, and tries no second node.
+    default <R extends ApiMessage> R sendOnce(Call<R> call, Duration timeout)
+            throws UnansweredException, InterruptedException {
+        return send(nodeId(), call, timeout);
+    }
 }

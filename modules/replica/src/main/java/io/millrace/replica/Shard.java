@@ -119,6 +119,11 @@ public final class Shard {
         return loop;
     }
 
+    /// The id of this node.
+    public int nodeId() {
+        return context.nodeId();
+    }
+
     /// The metadata image; it does not change within a task of the loop.
     public ClusterImage image() {
         return image;

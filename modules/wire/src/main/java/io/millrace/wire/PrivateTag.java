@@ -103,7 +103,11 @@ public enum PrivateTag {
     READERS(20_042),
 
     /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
-    CLUSTER_DELETE(20_049);
+    CLUSTER_DELETE(20_049),
+    /// The evidence against a demoted node, as text. Only in the response to [#WITH_CONTROLLERS].
+    DEMOTION(20_090),
+    /// Marks the responding node in such a response, if it is cut off from the metadata quorum.
+    CUT_OFF(20_091);
 
     private final int number;
 

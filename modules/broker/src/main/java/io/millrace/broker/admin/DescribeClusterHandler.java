@@ -2,6 +2,7 @@ package io.millrace.broker.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.metadata.image.Node;
 import io.millrace.model.NodeRoles;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
@@ -52,8 +53,7 @@ public final class DescribeClusterHandler
                     .setPort(endpoint.get().port())
                     .setRack(node.rack().isEmpty() ? null : node.rack())
                     .setIsFenced(node.isFenced());
-            if (withControllers && node.roles() != NodeRoles.COMBINED)
-                PrivateTag.ONLY_ROLE.add(node.roles().toString().getBytes(UTF_8), broker);
+            if (withControllers) addPrivateTags(context, node, broker);
             brokers.add(broker);
         }
         boolean mayDelete =
@@ -67,5 +67,13 @@ public final class DescribeClusterHandler
                                 ? AuthorizedOperations.ofCluster(context)
                                         | (mayDelete ? 1 << Operation.DELETE.code() : 0)
                                 : AuthorizedOperations.NOT_REQUESTED));
+    }
+
+    /// The evidence has only node ids and times, so it needs no permission, like the list of nodes.
+    private static void addPrivateTags(RequestContext context, Node node, DescribeClusterBroker broker) {
+        if (node.roles() != NodeRoles.COMBINED)
+            PrivateTag.ONLY_ROLE.add(node.roles().toString().getBytes(UTF_8), broker);
+        if (node.isDemoted()) PrivateTag.DEMOTION.add(node.demotion().evidence().getBytes(UTF_8), broker);
+        if (node.id() == context.shard().nodeId() && context.shard().isCutOff()) PrivateTag.CUT_OFF.add(broker);
     }
 }

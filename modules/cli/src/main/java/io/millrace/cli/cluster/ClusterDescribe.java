@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.Call;
 import io.millrace.client.cluster.ClusterFeatures;
 import io.millrace.client.cluster.ClusterFeatures.ClusterLevels;
 import io.millrace.client.cluster.ClusterProblem;
@@ -12,6 +13,7 @@ import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.List;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,7 +35,7 @@ final class ClusterDescribe extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var id = await(admin().describeCluster().clusterId());
+        var id = kafka().send(Call.of(new DescribeClusterRequestData())).clusterId();
         var registered = NodeStatus.all(kafka());
         var quorum = ClusterState.awaitQuorum(kafka(), ClusterQuorum.SHORT_TIMEOUT)
                 .map(ClusterState.Quorum::of)
@@ -63,7 +65,8 @@ final class ClusterDescribe extends AdminCommand {
             out().flush();
             for (var problem : ClusterProblem.causesFirst(registered, topics))
                 noteWithCommand(problem.detail() + "\n  " + problem.next());
-            if (controller == null) noteWithCommand("there is no controller: " + ClusterQuorum.HINT);
+            if (controller == null && registered.stream().noneMatch(NodeStatus::isCutOff))
+                noteWithCommand("there is no controller: " + ClusterQuorum.HINT);
             if (features.clusterLevels().filter(ClusterLevels::canRise).isPresent())
                 noteWithCommand("the upgrade to this release is not finished; see: millrace cluster upgrade --dry-run");
         }

@@ -19,9 +19,10 @@ import picocli.CommandLine.Command;
             "  cluster, but not reachable from here); fenced (stopped, not reachable for the cluster, or its disk has",
             "  failed). A second word says: cordoned (it gets no new replicas), or emptying (all its replicas move"
                     + " away).",
+            "  A demoted node is slow or unreachable for the others, which work around it until it is healthy again.",
             "VERSION, COMMIT: the build that the node runs; '0.2 or older' for releases that do not report it.",
             "ROLES: broker, controller, or both; only if some node has a single role.",
-            "PROBLEM: which disk, and why; only if there is a problem.",
+            "PROBLEM: which disk or address, or why it is demoted; only if there is a problem.",
             "JSON:"
                     + " {\"nodes\":[{\"id\",\"host\",\"port\",\"rack\",\"state\",\"fenced\",\"leads\",\"holds\",\"problem\",",
             "  \"cordoned\",\"movesTo\",\"version\",\"commit\",\"logDirs\":[{\"path\",\"totalBytes\",\"usableBytes\",\"problem\"}],",

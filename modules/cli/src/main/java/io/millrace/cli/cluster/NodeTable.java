@@ -15,12 +15,11 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.jspecify.annotations.Nullable;
 
 /// Formats nodes as a table and as JSON: address, state, the numbers of partitions led and replicated, the
-/// build, and problems with disks.
+/// build, and problems.
 record NodeTable(List<NodeStatus> nodes, ReplicaCounts counts) {
 
     Table toTable() {
-        boolean hasProblems =
-                nodes.stream().anyMatch(node -> !node.diskProblems().isEmpty());
+        boolean hasProblems = nodes.stream().anyMatch(node -> node.problem() != null);
         var columns = new ArrayList<>(
                 List.of("NODE", "HOST", "PORT", "RACK", "STATE", "LEADS", "HOLDS", "VERSION", "COMMIT"));
         boolean hasRoles = nodes.stream().anyMatch(node -> node.roles() != NodeRoles.COMBINED);
@@ -42,7 +41,7 @@ record NodeTable(List<NodeStatus> nodes, ReplicaCounts counts) {
                     counts.holds(node.id()));
             Collections.addAll(cells, node.version(), node.commit());
             if (hasRoles) cells.add(node.roles().toString());
-            if (hasProblems) cells.add(problem(node));
+            if (hasProblems) cells.add(node.problem());
             table.addRow(cells.toArray());
         }
         return table;
@@ -80,7 +79,7 @@ record NodeTable(List<NodeStatus> nodes, ReplicaCounts counts) {
                 "movesTo",
                 node.movesTo().isEmpty() ? null : node.movesTo(),
                 "problem",
-                problem(node),
+                node.problem(),
                 "logDirs",
                 node.disks().stream().map(this::toJson).toList(),
                 "roles",
@@ -94,10 +93,5 @@ record NodeTable(List<NodeStatus> nodes, ReplicaCounts counts) {
                 "totalBytes", logDir.totalBytes() < 0 ? null : logDir.totalBytes(),
                 "usableBytes", logDir.usableBytes() < 0 ? null : logDir.usableBytes(),
                 "problem", problem.isEmpty() ? null : problem);
-    }
-
-    private static @Nullable String problem(NodeStatus node) {
-        var problem = String.join("; ", node.diskProblems());
-        return problem.isEmpty() ? null : problem;
     }
 }

@@ -27,6 +27,8 @@ public abstract class AdminCommand extends CliCommand {
         try (var admin = connectionOptions.admin(context())) {
             openAdmin = admin;
             return execute();
+        } finally {
+            if (openAdmin != null) ClusterAdmin.cutOffWarning(openAdmin).ifPresent(this::note);
         }
     }
 

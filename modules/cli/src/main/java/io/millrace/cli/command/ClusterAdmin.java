@@ -3,6 +3,7 @@ package io.millrace.cli.command;
 import io.millrace.client.RequestSender;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
@@ -24,6 +25,17 @@ public final class ClusterAdmin extends ForwardingAdmin {
         var own = (ClusterAdmin) admin;
         if (own.connections == null) own.connections = NodeConnections.of(own);
         return own.connections;
+    }
+
+    /// Whether what this Admin client says may be outdated. Connects if necessary.
+    public static boolean hasAskedCutOffNode(Admin admin) throws Exception {
+        kafka(admin);
+        return cutOffWarning(admin).isPresent();
+    }
+
+    /// Present if a node has said so far that it is cut off.
+    static Optional<String> cutOffWarning(Admin admin) {
+        return Optional.ofNullable(((ClusterAdmin) admin).connections).flatMap(NodeConnections::cutOffWarning);
     }
 
     @Override

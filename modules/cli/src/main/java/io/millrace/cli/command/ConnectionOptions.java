@@ -169,7 +169,7 @@ public final class ConnectionOptions {
         return colon >= 0 && !address.endsWith("]") && (address.indexOf(':') == colon || address.startsWith("["));
     }
 
-    private static InetSocketAddress parseAddress(String address) throws CommandException {
+    static InetSocketAddress parseAddress(String address) throws CommandException {
         int colon = address.lastIndexOf(':');
         var host = address.substring(0, colon);
         try {

@@ -2,6 +2,7 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
@@ -15,6 +16,7 @@ import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.RecoverPartitions;
 import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.cluster.SickNodes;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.client.topic.TopicMetadata;
@@ -79,7 +81,7 @@ final class TopicRecoverPartition extends AdminCommand {
 
         boolean isUp() {
             return switch (node.state()) {
-                case UP, DRAINED, FULL -> true;
+                case UP, DRAINED, FULL, DEMOTED -> true;
                 case STALLED, SILENT, FENCED -> false;
             };
         }
@@ -98,6 +100,11 @@ final class TopicRecoverPartition extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
+        if (ClusterAdmin.hasAskedCutOffNode(admin()))
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "a node that is cut off cannot tell which partitions have a leader",
+                    SickNodes.CUT_OFF_ADVICE);
         return isAll ? new OfflinePartitions(this, admin()).recover(dryRun, confirmation) : recoverOne();
     }
 

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks all nodes that are up, one after the other. An instance serves one command or request: it does not wait
@@ -31,13 +32,14 @@ public final class NodeSurvey {
 
     private final RequestSender kafka;
     private final List<Integer> nodes;
+    private final MetadataResponseData metadata;
     private final Set<Integer> silentNodes = new TreeSet<>();
     private final Set<Integer> olderNodes = new TreeSet<>();
 
     public NodeSurvey(RequestSender kafka) throws IOException, InterruptedException {
         this.kafka = kafka;
         var request = PrivateTag.WITH_CONTROLLERS.add(new MetadataRequestData().setTopics(List.of()));
-        var metadata = kafka.send(Call.of(request), TIMEOUT);
+        metadata = kafka.send(Call.of(request), TIMEOUT);
         nodes = metadata.brokers().stream()
                 .map(broker -> broker.nodeId())
                 .sorted()
@@ -82,11 +84,20 @@ public final class NodeSurvey {
     /// One sentence for each node whose answers are missing so far.
     public List<String> gaps() {
         return Stream.concat(
-                        silentNodes.stream().map("Node %d does not respond, so what it knows is missing."::formatted),
+                        silentNodes.stream().map(this::describeSilence),
                         olderNodes.stream()
                                 .map(
                                         "Node %d runs an older release, which does not report what it has seen."
                                                 ::formatted))
                 .toList();
+    }
+
+    /// A client inside a node does not use the advertised addresses.
+    private String describeSilence(int id) {
+        var node = metadata.brokers().find(id);
+        var where = node == null || kafka.localImage().isPresent()
+                ? ""
+                : " at its advertised address %s:%d".formatted(node.host(), node.port());
+        return "Node %d does not respond%s, so what it knows is missing.".formatted(id, where);
     }
 }

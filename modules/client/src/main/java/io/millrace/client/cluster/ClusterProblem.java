@@ -52,8 +52,10 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
 
     /// All problems, the worst first.
     public static List<ClusterProblem> find(ClusterState cluster, ClusterLevel level) {
+        var cutOff = cluster.nodes().stream().filter(NodeStatus::isCutOff).findFirst();
+        if (cutOff.isPresent()) return ofCutOffView(cluster, cutOff.get());
         var problems = new ArrayList<ClusterProblem>();
-        if (cluster.quorum().filter(quorum -> quorum.leader().isEmpty()).isPresent())
+        if (cluster.lacksController())
             problems.add(
                     new ClusterProblem(
                             Kind.NO_CONTROLLER,
@@ -81,7 +83,34 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
         return problems;
     }
 
+    /// What a node that is cut off takes for lost may be well, so nobody is advised to give it up.
+    private static List<ClusterProblem> ofCutOffView(ClusterState cluster, NodeStatus source) {
+        var problems = new ArrayList<ClusterProblem>();
+        problems.add(new ClusterProblem(
+                Kind.NODE,
+                "node %d is cut off".formatted(source.id()),
+                SickNodes.cutOff(source.node()).orElseThrow(),
+                SickNodes.CUT_OFF_ADVICE));
+        if (cluster.lacksController())
+            problems.add(new ClusterProblem(
+                    Kind.NO_CONTROLLER,
+                    "no controller is in reach",
+                    "node %d reaches no controller: topics and settings cannot be changed there".formatted(source.id()),
+                    "ask another node"));
+        for (var node : cluster.nodes()) if (node.state() != NodeState.FENCED) addNode(node, problems);
+        return problems;
+    }
+
     private static void addNode(NodeStatus node, List<ClusterProblem> problems) {
+        addDiskOrState(node, problems);
+        // a node that is down does not return by itself
+        if (node.state() == NodeState.FENCED) return;
+        SickNodes.demotion(node.node())
+                .ifPresent(detail -> problems.add(new ClusterProblem(
+                        Kind.NODE, "node %d is demoted".formatted(node.id()), detail, SickNodes.DEMOTION_ADVICE)));
+    }
+
+    private static void addDiskOrState(NodeStatus node, List<ClusterProblem> problems) {
         var disk = node.diskProblems();
         if (!disk.isEmpty()) {
             problems.add(new ClusterProblem(
@@ -106,12 +135,13 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                     "node %d is down".formatted(node.id()),
                     "node %d has stopped, or the controller cannot reach it".formatted(node.id()),
                     "start it again; if it is lost permanently: millrace node remove " + node.id()));
-        else if (node.state() == NodeState.SILENT)
+        else if (node.silence().isPresent())
             problems.add(new ClusterProblem(
                     Kind.NODE,
                     "node %d does not respond".formatted(node.id()),
-                    "node %d does not respond".formatted(node.id()),
-                    "see whether it runs, and what its log says"));
+                    node.silence().orElseThrow(),
+                    "see whether it runs, and what its log says"
+                            + (node.isAddressSilent() ? "; check its --advertise, and the network from here" : "")));
         else if (node.state() == NodeState.DRAINED && node.movesTo().isEmpty())
             problems.add(new ClusterProblem(
                     Kind.DRAINED_NODE,
@@ -140,7 +170,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                     offline.counted("is", "are") + " offline",
                     "%s%s no leader, and can be neither read nor written: %s"
                             .formatted(
-                                    cause(down(cluster, offline), Set.of()),
+                                    cause(down(cluster, offline), Set.of(), Set.of()),
                                     offline.counted("has", "have"),
                                     offline.names()),
                     nextForOffline(cluster, offline)));
@@ -162,15 +192,19 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
         var effect = late.counted("is", "are") + " not fully replicated";
         var behind = new TreeSet<>(late.nodes);
         behind.removeAll(down);
+        var demoted = demoted(cluster, late);
+        behind.removeAll(demoted);
         var steps = new ArrayList<String>();
         if (!down.isEmpty())
             steps.add("start %s; the replicas there then catch up by themselves".formatted(format(down)));
+        if (!demoted.isEmpty())
+            steps.add("the replicas on %s count as in sync again after the demotion".formatted(format(demoted)));
         if (!behind.isEmpty())
             steps.add("wait for %s to catch up; if that takes long, check disks and network".formatted(format(behind)));
         problems.add(new ClusterProblem(
                 Kind.UNDER_REPLICATED_PARTITIONS,
                 effect,
-                "%s%s: %s".formatted(cause(down, behind), effect, late.names()),
+                "%s%s: %s".formatted(cause(down, demoted, behind), effect, late.names()),
                 String.join("; ", steps)));
     }
 
@@ -181,10 +215,20 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
         return down;
     }
 
+    /// The nodes that the partitions wait for, and that run but are demoted.
+    private static Set<Integer> demoted(ClusterState cluster, Selection partitions) {
+        var demoted = new TreeSet<Integer>();
+        for (var node : cluster.nodes())
+            if (node.state().isRunning() && SickNodes.demotion(node.node()).isPresent()) demoted.add(node.id());
+        demoted.retainAll(partitions.nodes);
+        return demoted;
+    }
+
     /// The beginning of a sentence, such as `node 3 is down, so `; empty without nodes.
-    private static String cause(Set<Integer> down, Set<Integer> behind) {
+    private static String cause(Set<Integer> down, Set<Integer> demoted, Set<Integer> behind) {
         var cause = new StringJoiner(" and ", "", ", so ").setEmptyValue("");
         if (!down.isEmpty()) cause.add(format(down) + (down.size() == 1 ? " is down" : " are down"));
+        if (!demoted.isEmpty()) cause.add(format(demoted) + (demoted.size() == 1 ? " is demoted" : " are demoted"));
         if (!behind.isEmpty()) cause.add(format(behind) + (behind.size() == 1 ? " is behind" : " are behind"));
         return cause.toString();
     }

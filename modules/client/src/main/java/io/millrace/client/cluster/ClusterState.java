@@ -58,6 +58,10 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
         }
     }
 
+    boolean lacksController() {
+        return quorum.filter(known -> known.leader().isEmpty()).isPresent();
+    }
+
     /// The number of partitions of these topics, including those that an overview leaves out.
     public static int countPartitions(List<MetadataResponseTopic> topics) {
         return topics.stream().mapToInt(TopicOverviewField::partitionCount).sum();
@@ -76,7 +80,7 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
                 .setTopicName(TopicNameRules.CLUSTER_METADATA)
                 .setPartitions(List.of(partition));
         var request = new DescribeQuorumRequestData().setTopics(List.of(metadata));
-        var response = kafka.send(kafka.nodeId(), Call.of(request), timeout);
+        var response = kafka.sendOnce(Call.of(request), timeout);
         ClientException.check(response.errorCode(), null, "the metadata quorum");
         var quorum = response.topics().getFirst().partitions().getFirst();
         ClientException.check(quorum.errorCode(), null, "the metadata quorum");

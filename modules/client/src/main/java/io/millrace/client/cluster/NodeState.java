@@ -13,12 +13,14 @@ public enum NodeState {
     FULL,
     /// Up, but its disk does not respond, or did not until recently.
     STALLED,
+    /// The other nodes find it slow or unreachable, and work around it. It may not respond to whoever asks.
+    DEMOTED,
     /// Not fenced by the controller, but does not respond to whoever asks.
     SILENT,
     /// Fenced by the controller: it has stopped, the controller cannot reach it, or its disk has failed.
     FENCED;
 
-    /// Whether it takes part in the cluster, and responds.
+    /// Whether it is known to take part in the cluster.
     public boolean isRunning() {
         return this != SILENT && this != FENCED;
     }

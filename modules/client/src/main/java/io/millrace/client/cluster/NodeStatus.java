@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.UnansweredException;
 import io.millrace.client.config.Setting;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
@@ -15,6 +16,7 @@ import io.millrace.wire.LogDirStatusField;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,14 +35,26 @@ import org.jspecify.annotations.Nullable;
 /// @param disks    empty if it does not respond, or if the client may not see them
 /// @param settings by name; empty if it does not respond, or if the client may not see them
 /// @param build    null if it does not respond, or if the client may not see it
+/// @param isAddressSilent whether it was asked at its advertised address, and did not respond
 public record NodeStatus(
         DescribeClusterBroker node,
         NodeState state,
         List<DescribeLogDirsResult> disks,
         Map<String, String> settings,
-        @Nullable BuildInfo build) {
+        @Nullable BuildInfo build,
+        boolean isAddressSilent) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// A node with nothing known against its address.
+    public NodeStatus(
+            DescribeClusterBroker node,
+            NodeState state,
+            List<DescribeLogDirsResult> disks,
+            Map<String, String> settings,
+            @Nullable BuildInfo build) {
+        this(node, state, disks, settings, build, false);
+    }
 
     /// All nodes by id. Fenced nodes are asked too: they may say that their disk has failed.
     public static List<NodeStatus> all(RequestSender kafka) throws IOException, InterruptedException {
@@ -57,7 +71,8 @@ public record NodeStatus(
                 Integer.toString(id), nodes.stream().map(NodeStatus::id).toList()));
     }
 
-    private static DescribeClusterBrokerCollection registered(RequestSender kafka)
+    /// All nodes, as the metadata of one node has them.
+    public static DescribeClusterBrokerCollection registered(RequestSender kafka)
             throws IOException, InterruptedException {
         var request = PrivateTag.WITH_CONTROLLERS.add(new DescribeClusterRequestData());
         try {
@@ -74,33 +89,66 @@ public record NodeStatus(
         Map<String, String> settings = Map.of();
         BuildInfo build = null;
         boolean isSilent = false;
+        boolean isAddressSilent = false;
         try {
             var logDirs = kafka.send(node.brokerId(), Call.of(new DescribeLogDirsRequestData()), NodeRequests.TIMEOUT);
             disks = logDirs.results();
             build = BuildInfoField.read(logDirs).orElse(null);
             settings = Setting.values(Setting.ofNode(kafka, node.brokerId()).orElse(List.of()));
-        } catch (IOException | ApiException _) {
+        } catch (IOException | ApiException e) {
             isSilent = true;
+            // a client inside a node asks over the cluster port
+            isAddressSilent =
+                    e instanceof UnansweredException && kafka.localImage().isEmpty();
         }
         var mayLead = settings.getOrDefault(ServerSettings.LEADERSHIP_ALLOWED.name(), "");
         // Kafka's brokers report no build either, but lack a setting that all releases of Millrace have
         if (!settings.isEmpty() && mayLead.isEmpty()) build = null;
         var state =
                 NodeState.ofRunning(disks.stream().map(LogDirStatusField::read).toList(), mayLead);
+        boolean isWritable = state == NodeState.UP || state == NodeState.DRAINED;
+        if (isWritable && PrivateTag.DEMOTION.isIn(node)) state = NodeState.DEMOTED;
         if (isSilent && state == NodeState.UP) state = NodeState.SILENT;
-        return new NodeStatus(node, node.isFenced() ? NodeState.FENCED : state, disks, settings, build);
+        return new NodeStatus(
+                node, node.isFenced() ? NodeState.FENCED : state, disks, settings, build, isAddressSilent);
     }
 
     public int id() {
         return node.brokerId();
     }
 
-    /// Both roles for Kafka's brokers, which do not report theirs.
     public NodeRoles roles() {
+        return rolesOf(node);
+    }
+
+    /// Both roles for Kafka's brokers, which do not report theirs.
+    public static NodeRoles rolesOf(DescribeClusterBroker node) {
         return PrivateTag.ONLY_ROLE
                 .findText(node)
                 .flatMap(name -> NodeRoles.of(List.of(name)))
                 .orElse(NodeRoles.COMBINED);
+    }
+
+    /// All that is known to be wrong with it, in one line; null if nothing is.
+    public @Nullable String problem() {
+        var problems = new ArrayList<>(diskProblems());
+        SickNodes.demotion(node).ifPresent(problems::add);
+        SickNodes.cutOff(node).ifPresent(problems::add);
+        silence().ifPresent(problems::add);
+        return problems.isEmpty() ? null : String.join("; ", problems);
+    }
+
+    /// Whether the list of nodes is from this node, and may be outdated.
+    public boolean isCutOff() {
+        return PrivateTag.CUT_OFF.isIn(node);
+    }
+
+    /// Says that it does not respond, unless its state explains that.
+    Optional<String> silence() {
+        var silence = "node %d does not respond".formatted(id());
+        if (isAddressSilent && state != NodeState.FENCED)
+            return Optional.of("%s at its advertised address %s:%d".formatted(silence, node.host(), node.port()));
+        return state == NodeState.SILENT ? Optional.of(silence) : Optional.empty();
     }
 
     /// What is wrong with its disks; empty if nothing is, or if that is not known.
@@ -135,6 +183,7 @@ public record NodeStatus(
     public boolean takesReplicas() {
         return roles().isBroker()
                 && state != NodeState.FENCED
+                && !PrivateTag.DEMOTION.isIn(node)
                 && !isCordoned().orElse(false)
                 && movesTo().isEmpty();
     }

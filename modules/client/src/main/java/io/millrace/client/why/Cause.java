@@ -12,6 +12,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
 
     /// In the order in which causes are named: a cause comes before what may follow from it.
     public enum Kind {
+        CUT_OFF,
         NO_LEADER,
         READ_ONLY,
         DISK_FULL,
@@ -33,6 +34,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         NOT_COMMITTING,
         SLOW,
         NOT_ASSIGNED,
+        DEMOTED,
         OUT_OF_SYNC;
 
         /// The name in JSON.

@@ -5,6 +5,7 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.TransactionList;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
@@ -58,18 +59,26 @@ public final class Inquiry {
     /// A lag up to this may consist of transaction markers alone, so the records are read.
     private static final int MAX_MARKER_LAG = 2;
 
+    private static final String UNKNOWN_STATUS = "cannot be examined on this node";
+
     private final RequestSender kafka;
+    private final NodeCauses nodeCauses;
     private final NodeSurvey nodes;
     private final long nowMs = System.currentTimeMillis();
     private final long deadlineNs = System.nanoTime() + MAX_TIME.toNanos();
     private final List<Cause> causes = new ArrayList<>();
     private final List<QueuePartition> queuePartitions = new ArrayList<>();
     private final Set<String> gaps = new LinkedHashSet<>();
+
+    /// By node id. The cluster works around these nodes, so they neither change the status nor hide other causes.
+    private final Map<Integer, Cause> demotions = new TreeMap<>();
+
     private @Nullable List<TransactionList.Transaction> transactions;
 
     private Inquiry(RequestSender kafka) throws IOException, InterruptedException {
         this.kafka = kafka;
         this.nodes = new NodeSurvey(kafka);
+        this.nodeCauses = new NodeCauses(NodeStatus.registered(kafka));
     }
 
     /// Why a group is behind.
@@ -98,14 +107,18 @@ public final class Inquiry {
 
     private Diagnosis diagnosis(String type, String name, String status) {
         gaps.addAll(nodes.gaps());
+        nodeCauses.ofCutOff().ifPresent(causes::add);
+        causes.addAll(demotions.values());
         return new Diagnosis(type, name, "The %s %s %s.".formatted(type, name, status), causes, List.copyOf(gaps));
     }
 
     /// Returns the end of the sentence about its status.
     private String examineTopic(String name) throws IOException, InterruptedException {
+        if (nodeCauses.ofCutOff().isPresent()) return UNKNOWN_STATUS;
         var topic = TopicMetadata.find(kafka, name, false);
         if (topic.errorCode() != Errors.NONE.code())
             throw ClientException.refused(Errors.forCode(topic.errorCode()), Optional.empty(), "topic " + name);
+        demotions.putAll(nodeCauses.ofDemotions(topic));
         var query = ClientQuery.of("", name);
         var probe = new TopicProbe(kafka, nodes, topic);
         var ends = probe.offsets(OffsetLookup.LATEST);
@@ -121,13 +134,14 @@ public final class Inquiry {
                 .forEach(causes::add);
         findTransactions(probe, ends, probe.stableEnds());
         if (isBlocked) return "is not writable, in some or all partitions";
-        PartitionCauses.ofLaggingReplicas(topic).ifPresent(causes::add);
+        PartitionCauses.ofLaggingReplicas(topic, demotions.keySet()).ifPresent(causes::add);
         if (!ofWriters.isEmpty()) return "is writable, but some clients are refused or slowed down";
         return nodes.gaps().isEmpty() ? "is writable" : "is writable, as far as the nodes tell";
     }
 
     /// Returns the end of the sentence about its status.
     private String examineGroup(String group) throws IOException, InterruptedException {
+        if (nodeCauses.ofCutOff().isPresent()) return UNKNOWN_STATUS;
         var query = new ClientQuery("", List.of(), group);
         var clients = clients(query);
         causes.addAll(ClientCauses.ofReaders(group, clients));
@@ -286,6 +300,7 @@ public final class Inquiry {
         PartitionCauses.ofMissingLeaders(probe.topic(), ends.keySet()).ifPresent(causes::add);
         findTransactions(probe, ends, stableEnds);
         findHotPartition(probe, backlogs);
+        demotions.putAll(nodeCauses.ofDemotions(probe.topic()));
         return backlogs;
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
@@ -99,7 +100,7 @@ final class PartitionCauses {
         return new Cause(
                 Cause.Kind.TOO_FEW_REPLICAS,
                 "Fewer than %d replicas of %s are in sync, so records with acks=all are refused. Out of sync: %s."
-                        .formatted(needed, where, laggingNodes(topic)),
+                        .formatted(needed, where, laggingNodes(topic, Set.of())),
                 "Start or repair what is out of sync. If you cannot wait, accept fewer replicas, at the risk of losing records:",
                 "millrace topic alter %s --config min.insync.replicas=%d"
                         .formatted(argument(topic.name()), Math.max(1, Math.min(fewest, needed - 1))));
@@ -134,26 +135,29 @@ final class PartitionCauses {
                                                 missing.getFirst().partitionIndex())));
     }
 
-    static Optional<Cause> ofLaggingReplicas(MetadataResponseTopic topic) {
+    /// @param demoted nodes that are kept out of ISRs, even if they do not lag
+    static Optional<Cause> ofLaggingReplicas(MetadataResponseTopic topic, Set<Integer> demoted) {
         var partitions = topic.partitions().stream()
-                .filter(partition -> !partition.isrNodes().containsAll(partition.replicaNodes()))
+                .filter(partition -> outOfSync(partition, demoted).findAny().isPresent())
                 .map(MetadataResponsePartition::partitionIndex)
                 .toList();
         if (partitions.isEmpty()) return Optional.empty();
         return Optional.of(new Cause(
                 Cause.Kind.OUT_OF_SYNC,
                 "Replicas of %s are out of sync, on %s."
-                        .formatted(Phrases.numbered("partition", partitions.stream()), laggingNodes(topic)),
+                        .formatted(Phrases.numbered("partition", partitions.stream()), laggingNodes(topic, demoted)),
                 "They catch up by themselves unless a node is down or its disk full, which this shows:",
                 NODE_LIST));
     }
 
-    private static String laggingNodes(MetadataResponseTopic topic) {
+    private static String laggingNodes(MetadataResponseTopic topic, Set<Integer> ignored) {
         return Phrases.numbered(
-                "node",
-                topic.partitions().stream()
-                        .flatMap(partition -> partition.replicaNodes().stream()
-                                .filter(node -> !partition.isrNodes().contains(node))));
+                "node", topic.partitions().stream().flatMap(partition -> outOfSync(partition, ignored)));
+    }
+
+    private static Stream<Integer> outOfSync(MetadataResponsePartition partition, Set<Integer> ignored) {
+        return partition.replicaNodes().stream()
+                .filter(node -> !partition.isrNodes().contains(node) && !ignored.contains(node));
     }
 
     /// @param sample the next records of the partition; none if the user may not read them

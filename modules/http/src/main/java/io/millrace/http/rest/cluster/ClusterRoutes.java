@@ -44,6 +44,7 @@ public final class ClusterRoutes {
                 .field("port", node.node().port())
                 .field("rack", node.node().rack())
                 .field("state", node.state().format())
+                .field("problem", node.problem())
                 .field("version", node.version())
                 .field("commit", node.commit());
         node.isCordoned()
