@@ -38,6 +38,26 @@ tests:
       - {eval_time: 13m, expr: &alert 'count(ALERTS{alertname="MillraceNodeIsFenced",alertstate="firing"})'}
       - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceNodeIsDemoted
+    interval: 1m
+    input_series:
+      - series: 'millrace_node_demoted{job="millrace",instance="n1",node_id="3",evidence="nodes 1 and 2 cannot reach it"}'
+        values: '_x10 1x9'
+      - series: 'millrace_node_demoted{job="millrace",instance="n2",node_id="1",evidence="outdated"}'
+        values: '1x19'
+      - series: 'millrace_quorum_is_near{job="millrace",instance="n2"}'
+        values: '0x19'
+    promql_expr_test:
+      - {eval_time: 10m, expr: 'count(ALERTS{alertname="MillraceNodeIsDemoted",alertstate="firing"})'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: MillraceNodeIsDemoted
+        exp_alerts:
+          - exp_labels: {severity: warning, node_id: "3", evidence: nodes 1 and 2 cannot reach it}
+            exp_annotations:
+              summary: "node 3 is demoted: nodes 1 and 2 cannot reach it"
+              action: "Check its disk and its network; it returns by itself when it has been healthy for its probation."
+
   - name: MillraceUnderReplicated
     interval: 1m
     input_series:

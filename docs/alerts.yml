@@ -37,6 +37,15 @@ groups:
           summary: "{{ $value }} nodes are down or disconnected"
           action: "`millrace node list` names them. If one is lost permanently: `millrace node remove`."
 
+      # A node without contact to the quorum may not know that a demotion has ended.
+      - alert: MillraceNodeIsDemoted
+        expr: max by (node_id, evidence) (millrace_node_demoted{job="millrace"} unless on (instance) millrace_quorum_is_near == 0) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "node {{ $labels.node_id }} is demoted: {{ $labels.evidence }}"
+          action: "Check its disk and its network; it returns by itself when it has been healthy for its probation."
+
       - alert: MillraceUnderReplicated
         expr: sum(millrace_partitions_under_replicated{job="millrace"}) > 0
         for: 15m

@@ -60,6 +60,7 @@ class AlertRulesTest {
             "millrace_log_scrub_misread_total",
             "millrace_log_scrub_oldest_seconds",
             "millrace_log_sync_seconds_bucket",
+            "millrace_node_demoted",
             "millrace_nodes_fenced",
             "millrace_object_store_backup_age_seconds",
             "millrace_object_store_upload_lag_seconds",

@@ -28,6 +28,7 @@ import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.node.cluster.ClusterMetrics;
 import io.millrace.node.cluster.ClusterPeers;
+import io.millrace.node.cluster.DemotionMetrics;
 import io.millrace.node.cluster.IsrMetrics;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.cluster.LogDirectoryReports;
@@ -275,6 +276,7 @@ final class NodeStartup {
         var configs = new EffectiveConfig(config.nodeId(), config.layers());
         ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);
         IsrMetrics.start(quorum, loops.control(), config.nodeId(), metrics);
+        DemotionMetrics.start(quorum, loops.control(), metrics);
         return new Membership(
                 peerNetwork,
                 partitionHandler,

@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.millrace.metadata.balance.ReplicationDefaults;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.quorum.Quorum;
@@ -51,6 +52,10 @@ public final class ClusterMetrics {
                 () -> quorum.image().nodes().stream()
                         .filter(node -> node.isFenced())
                         .count());
+        metrics.gauge(
+                "millrace_nodes_demoted",
+                "Demoted nodes: the other nodes find them slow or unreachable",
+                () -> quorum.image().nodes().stream().filter(Node::isDemoted).count());
         metrics.gauge(
                 "millrace_quorum_is_near",
                 "1 if the controller was in contact with a majority of the voters within the last 5 seconds, else 0",
