@@ -23,11 +23,13 @@ final class Cluster implements AutoCloseable {
             "group.streams.min.heartbeat.interval.ms", "1000");
 
     private final Millrace release;
+    private final List<DelayingProxy> proxies;
     private final Map<String, String> settings = new HashMap<>(SETTINGS);
     private final Path home = TempDirectories.createTemporary("cluster");
     private final List<BrokerProcess> nodes = new ArrayList<>();
 
-    private Cluster(Millrace release, Map<String, String> more) {
+    private Cluster(Millrace release, Map<String, String> more, List<DelayingProxy> proxies) {
+        this.proxies = proxies;
         this.release = release;
         settings.putAll(more);
     }
@@ -43,7 +45,15 @@ final class Cluster implements AutoCloseable {
     }
 
     static Cluster start(int size, Millrace release, Map<String, String> settings) {
-        var cluster = new Cluster(release, settings);
+        return start(size, new Cluster(release, settings, List.of()));
+    }
+
+    /// Starts a node behind each proxy. The other nodes connect through the proxy, and clients directly.
+    static Cluster startBehind(List<DelayingProxy> proxies, Map<String, String> settings) {
+        return start(proxies.size(), new Cluster(new Millrace(), settings, proxies));
+    }
+
+    private static Cluster start(int size, Cluster cluster) {
         try {
             // Ids follow the order of joining, and a node lets no other join before it has its own id.
             var token = (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "");
@@ -62,6 +72,11 @@ final class Cluster implements AutoCloseable {
 
     private BrokerProcess launch(String... firstOptions) {
         var setup = BrokerSetup.in(home.resolve("node-" + (nodes.size() + 1)), settings, BrokerSetup.Detour.NONE);
+        if (nodes.size() < proxies.size()) {
+            var proxy = proxies.get(nodes.size());
+            proxy.forwardTo(setup.port() + 1);
+            setup.settings().put("cluster.advertise", "127.0.0.1:" + proxy.port());
+        }
         nodes.add(BrokerProcess.launch(release, setup, List.of(), firstOptions));
         return nodes.getLast();
     }

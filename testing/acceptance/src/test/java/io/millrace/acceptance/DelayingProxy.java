@@ -11,12 +11,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.IntPredicate;
 
 /// A TCP proxy on the loopback address that delays the bytes in both directions, as a long line does.
 final class DelayingProxy implements AutoCloseable {
 
     /// For each direction of a connection; then the proxy stops reading.
     private static final int MAX_CHUNKS = 1_024;
+
+    private static final Duration HOLD_INTERVAL = Duration.ofMillis(50);
 
     /// @param bytes empty at the end of the stream
     private record Chunk(long dueNs, ByteBuffer bytes) {}
@@ -26,6 +29,9 @@ final class DelayingProxy implements AutoCloseable {
 
     /// Set by the test, and read by the threads of new connections.
     private volatile int target;
+
+    /// Set by the test, and read by the threads of all connections.
+    private volatile IntPredicate isHeld = _ -> false;
 
     DelayingProxy(Duration roundTrip) throws IOException {
         listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
@@ -40,6 +46,11 @@ final class DelayingProxy implements AutoCloseable {
     /// New connections go to this port.
     void forwardTo(int port) {
         target = port;
+    }
+
+    /// Holds back the bytes of the connections from these ports, as a line does that drops all packets.
+    void hold(IntPredicate clientPorts) {
+        isHeld = clientPorts;
     }
 
     /// A listener for a broker that advertises this proxy.
@@ -61,14 +72,14 @@ final class DelayingProxy implements AutoCloseable {
     private void serve(Socket client) {
         try (client;
                 var broker = new Socket(InetAddress.getLoopbackAddress(), target)) {
-            Thread.ofVirtual().start(() -> copy(client, broker));
-            copy(broker, client);
+            Thread.ofVirtual().start(() -> copy(client, broker, client.getPort()));
+            copy(broker, client, client.getPort());
         } catch (IOException _) {
             // The broker is down, which the client learns from the closed connection.
         }
     }
 
-    private void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, int clientPort) {
         var line = new ArrayBlockingQueue<Chunk>(MAX_CHUNKS);
         var reader = Thread.ofVirtual().start(() -> fill(line, from));
         try (from;
@@ -76,6 +87,7 @@ final class DelayingProxy implements AutoCloseable {
             to.setTcpNoDelay(true);
             for (var chunk = line.take(); chunk.bytes().hasRemaining(); chunk = line.take()) {
                 Thread.sleep(Duration.ofNanos(chunk.dueNs() - System.nanoTime()));
+                while (isHeld.test(clientPort) && !listener.isClosed()) Thread.sleep(HOLD_INTERVAL);
                 Channels.newChannel(to.getOutputStream()).write(chunk.bytes());
             }
         } catch (IOException | InterruptedException _) {

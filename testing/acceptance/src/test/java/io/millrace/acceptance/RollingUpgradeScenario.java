@@ -4,6 +4,7 @@ import static io.millrace.acceptance.Millrace.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CliRun;
+import io.millrace.metadata.image.ClusterLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,10 @@ class RollingUpgradeScenario {
                 }
                 awaitNodesOfPreviousRelease(bootstrap, 0);
                 awaitSuccess(bootstrap, "cluster", "upgrade");
+                var api = HttpApi.of(cluster, NODES);
+                Await.until(
+                        "the newest feature level",
+                        () -> api.get("cluster").required("feature_level").asInt() == ClusterLevel.NEWEST.number());
                 traffic.awaitProgress();
                 traffic.finishAndVerify();
             }
