@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-/// Tells whether a process has the TCP socket with a local port, from Linux's `/proc`. Any thread may use it.
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
+/// Tells whether a process has the TCP socket with a local port, from Linux's `/proc`. Any thread may use it.
 final class ProcessPorts implements IntPredicate {
 
     private static final int LOCAL_ADDRESS_COLUMN = 1;

@@ -118,7 +118,7 @@ final class NodeConnections implements RequestSender, AutoCloseable {
                     .brokers()
                     .stream()
                     .filter(node -> !node.isFenced() && NodeStatus.rolesOf(node).isBroker())
-                    .sorted(Comparator.comparing(SickNodes::isSick).thenComparing(DescribeClusterBroker::brokerId))
+                    .sorted(Comparator.comparing(SickNodes::isSick).thenComparingInt(DescribeClusterBroker::brokerId))
                     .toList();
         } catch (UnansweredException | UnsupportedVersionException _) {
             return List.of();

@@ -3,9 +3,9 @@ package io.millrace.client.cluster;
 import io.millrace.wire.PrivateTag;
 import java.util.Collection;
 import java.util.Optional;
-/// What a response of DescribeCluster says about sick nodes, in the words that all tools use.
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 
+/// What a response of DescribeCluster says about sick nodes, in the words that all tools use.
 public final class SickNodes {
 
     public static final String DEMOTION_ADVICE =

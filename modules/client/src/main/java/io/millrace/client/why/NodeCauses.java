@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-/// The causes in the health of nodes.
 
+/// The causes in the health of nodes.
 record NodeCauses(Collection<DescribeClusterBroker> nodes) {
 
     /// Present if the node that was asked is cut off. Then no other cause can be trusted.

@@ -6,8 +6,8 @@ import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
 import java.util.List;
-/// Exports one series for each demoted node, with the evidence as a label. Belongs to one loop.
 
+/// Exports one series for each demoted node, with the evidence as a label. Belongs to one loop.
 public final class DemotionMetrics {
 
     private static final String NAME = "millrace_node_demoted";
