@@ -2,8 +2,8 @@ package io.millrace.config;
 
 import java.time.Duration;
 import java.util.List;
-/// The settings for nodes that hold up the cluster. Kafka has none of them.
 
+/// The settings for nodes that hold up the cluster. Kafka has none of them.
 public final class DemotionSettings {
 
     public static final ConfigKey<Boolean> ENABLE = ConfigKey.ofBoolean("cluster.demotion.enable", true)

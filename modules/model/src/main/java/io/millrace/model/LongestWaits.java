@@ -2,11 +2,11 @@ package io.millrace.model;
 
 import java.time.Duration;
 import java.util.OptionalLong;
+
 /// The longest waits for something, such as a disk, since it was last sampled.
 ///
 /// @param endedNs   the longest wait that has ended; -1 if none has
 /// @param ongoingNs the age of the oldest wait that has not ended; -1 if there is none
-
 public record LongestWaits(long endedNs, long ongoingNs) {
 
     public static final Duration SAMPLE_INTERVAL = Duration.ofMillis(250);

@@ -3,8 +3,6 @@ package io.millrace.quorum;
 import io.millrace.metadata.health.HealthReport;
 import io.millrace.metadata.health.WaitRange;
 import io.millrace.metadata.health.WaitWindow;
-/// How long the commits of this node wait for its disks and for each follower. A follower is judged by its median
-/// partition: a single replica that is stuck only leaves its ISR. Runs on the quorum loop.
 import io.millrace.model.LongestWaits;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
+/// How long the commits of this node wait for its disks and for each follower. A follower is judged by its median
+/// partition: a single replica that is stuck only leaves its ISR. Runs on the quorum loop.
 final class CommitWaits {
 
     private final WaitWindow disk = new WaitWindow();

@@ -4,9 +4,6 @@ import io.millrace.config.DemotionSettings;
 import io.millrace.metadata.health.DemotionPlanner;
 import io.millrace.metadata.health.HealthReport;
 import io.millrace.metadata.health.Observations;
-/// Exchanges [HealthReport]s with the other nodes, and concludes which nodes should be demoted, and whether this
-/// node is cut off. Reports travel in both directions of a probe, so even a controller that nobody can connect to
-/// learns of that. Runs on the quorum loop; the public methods are thread-safe.
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
@@ -27,6 +24,9 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Exchanges [HealthReport]s with the other nodes, and concludes which nodes should be demoted, and whether this
+/// node is cut off. Reports travel in both directions of a probe, so even a controller that nobody can connect to
+/// learns of that. Runs on the quorum loop; the public methods are thread-safe.
 public final class HealthMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);

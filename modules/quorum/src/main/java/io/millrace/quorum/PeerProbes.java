@@ -2,8 +2,6 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.health.HealthReport;
 import io.millrace.metadata.health.Observations;
-/// Probes other nodes in rounds, and tracks which of them answer. Silence is counted in rounds, so a pause of this
-/// process counts against nobody. Runs on the quorum loop.
 import io.millrace.metadata.health.WaitWindow;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
@@ -17,6 +15,8 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
+/// Probes other nodes in rounds, and tracks which of them answer. Silence is counted in rounds, so a pause of this
+/// process counts against nobody. Runs on the quorum loop.
 final class PeerProbes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);

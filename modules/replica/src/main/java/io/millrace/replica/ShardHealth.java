@@ -2,14 +2,14 @@ package io.millrace.replica;
 
 import io.millrace.model.LongestWaits;
 import io.millrace.replica.AppendResult.Refused;
-/// Reports how long the commits of a shard wait for each follower, and refuses waiting requests when this node is
-/// [cut off][Peers#isCutOff]. Belongs to the shard's loop, and rests while no replicated partition is open.
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
+/// Reports how long the commits of a shard wait for each follower, and refuses waiting requests when this node is
+/// [cut off][Peers#isCutOff]. Belongs to the shard's loop, and rests while no replicated partition is open.
 final class ShardHealth {
 
     static final Refused CUT_OFF =

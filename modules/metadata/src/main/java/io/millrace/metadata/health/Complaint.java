@@ -3,12 +3,12 @@ package io.millrace.metadata.health;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+
 /// Something is wrong between two nodes, and either may be the cause. If only one node can be the cause, it is
 /// both witness and subject.
 ///
 /// @param waitMs   how long commits wait for the subject; 0 if the symptom is not about time
 /// @param othersMs the same for the other nodes
-
 record Complaint(Symptom symptom, int witness, int subject, long waitMs, long othersMs) {
 
     /// Causes come before their effects.

@@ -4,14 +4,14 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import java.time.Duration;
 import java.util.Comparator;
-/// Decides which nodes should be demoted: those that have been [Outliers] for a while, and those on probation.
-/// Every node runs a planner, so a new controller need not start observing anew. Mutable; times are monotonic.
-///
-/// Invariant: the nodes of a plan are a minority.
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+/// Decides which nodes should be demoted: those that have been [Outliers] for a while, and those on probation.
+/// Every node runs a planner, so a new controller need not start observing anew. Mutable; times are monotonic.
+///
+/// Invariant: the nodes of a plan are a minority.
 public final class DemotionPlanner {
 
     private final Observations observations;

@@ -3,17 +3,17 @@ package io.millrace.metadata.health;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ValueCodecs;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
 /// What a node observes: whom it reaches, and how long its commits wait for whom.
 ///
 /// @param hasQuorum   whether it is in contact with the metadata quorum
 /// @param disk        the waits of commits for its slowest disk; null without recent commits
 /// @param unreachable the nodes that do not answer its probes
 /// @param followers   by node id, the followers of the partitions that it leads and has written lately
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
-
 public record HealthReport(
         Phase phase,
         boolean hasQuorum,

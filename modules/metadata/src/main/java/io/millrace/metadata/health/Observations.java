@@ -3,13 +3,13 @@ package io.millrace.metadata.health;
 import io.millrace.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
-/// The latest report of each node, and when nodes were fenced. Mutable; times are monotonic.
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+/// The latest report of each node, and when nodes were fenced. Mutable; times are monotonic.
 public final class Observations {
 
     private static final long MAX_REPORT_AGE_MS = 1_000;

@@ -7,14 +7,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-/// Finds the few nodes without which nobody would complain: a greedy vertex cover of the [Complaint]s. If no
-/// minority explains all complaints, the whole cluster is in trouble, and no demotion would help.
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+/// Finds the few nodes without which nobody would complain: a greedy vertex cover of the [Complaint]s. If no
+/// minority explains all complaints, the whole cluster is in trouble, and no demotion would help.
 public final class Outliers {
 
     private Outliers() {}

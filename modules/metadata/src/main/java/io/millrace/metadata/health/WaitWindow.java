@@ -1,9 +1,9 @@
 package io.millrace.metadata.health;
 
 import java.util.Arrays;
-/// The latest samples of a wait, which cover two seconds unless there are few waits. Mutable.
 import org.jspecify.annotations.Nullable;
 
+/// The latest samples of a wait, which cover two seconds unless there are few waits. Mutable.
 public final class WaitWindow {
 
     private static final int SIZE = 8;

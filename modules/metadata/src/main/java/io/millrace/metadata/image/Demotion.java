@@ -1,13 +1,13 @@
 package io.millrace.metadata.image;
 
 import java.time.Duration;
+
 /// The latest demotion of a node. It is kept after its end, so that every controller recognises a relapse.
 ///
 /// @param evidence  why the node is demoted, as a clause such as `nodes 1 and 2 cannot reach it`; empty after the
 ///                  end
 /// @param count     1 for a first demotion, and one more for each relapse
 /// @param changedMs when it began or ended, by the wall clock of the controller
-
 public record Demotion(String evidence, int count, long changedMs) {
 
     public static final Demotion NONE = new Demotion("", 0, 0);

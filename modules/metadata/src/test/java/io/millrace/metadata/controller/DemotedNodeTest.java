@@ -9,7 +9,6 @@ import io.millrace.metadata.image.Demotion;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.Node;
-/// Node 1 leads `orders`, which is on three nodes and needs two in sync.
 import io.millrace.metadata.image.TopicPartitionRef;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
+/// Node 1 leads `orders`, which is on three nodes and needs two in sync.
 class DemotedNodeTest {
 
     private final TestController cluster = TestController.createWithNodes(1, 2, 3);
