@@ -72,11 +72,7 @@ final class IsrUpdater {
 
     /// Adds a follower that has the log of a dormant leader, if the controller would accept it.
     void addToIsr(DormantReplica replica, IsrMember follower) {
-        boolean isAcceptable = image.get()
-                .node(follower.id())
-                .filter(node ->
-                        node.mayJoinIsr(replica.leadership().hasEnoughInSync()) && node.epoch() == follower.epoch())
-                .isPresent();
+        boolean isAcceptable = replica.leadership().accepts(image.get(), follower.id(), follower.epoch());
         if (isAcceptable && !replica.state().inSync().contains(follower.id())) request(replica, List.of(follower));
     }
 

@@ -272,12 +272,8 @@ final class LeaderState {
         return follower.logStart() >= logStart && follower.durableEnd() >= Math.max(highWatermark, epochStartOffset);
     }
 
-    /// Whether the controller would accept the follower: its node may join, and still in the broker epoch in
-    /// which it caught up.
     private boolean isAcceptable(ClusterImage image, ReplicaProgress follower) {
-        return image.node(follower.node())
-                .map(node -> node.mayJoinIsr(leadership.hasEnoughInSync()) && node.epoch() == follower.brokerEpoch())
-                .orElse(false);
+        return leadership.accepts(image, follower.node(), follower.brokerEpoch());
     }
 
     static IsrMember member(ClusterImage image, int node) {

@@ -76,6 +76,15 @@ record PartitionLeadership(int nodeId, PartitionState state, int minInSync) {
         return state.inSync().size() >= minInSync;
     }
 
+    /// Whether the controller would add a follower to the ISR: its node may join, and is still in the broker epoch in
+    /// which it caught up.
+    boolean accepts(ClusterImage image, int follower, long brokerEpoch) {
+        return image.node(follower)
+                .filter(node -> node.epoch() == brokerEpoch
+                        && node.mayJoinIsr(MinInSyncReplicas.isMetBy(image, state.inSync(), minInSync)))
+                .isPresent();
+    }
+
     /// Whether this node is in the ISR or among the eligible leader replicas. Then it has all committed records,
     /// as far as the cluster knows.
     boolean isInSyncOrEligible() {

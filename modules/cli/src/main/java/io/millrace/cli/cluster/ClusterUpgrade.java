@@ -51,7 +51,8 @@ final class ClusterUpgrade extends AdminCommand {
             "restarted replicas lead only after their logs were compared; unclean.leader.election.enable takes effect",
             "backups restore transactions whole and have delayed records, and deleted topics can be restored",
             "links resolve their start to offsets and move share groups whole; in active-active, groups of the same name share their offsets",
-            "idle partitions go dormant, and nodes can be dedicated controllers or brokers");
+            "idle partitions go dormant, and nodes can be dedicated controllers or brokers",
+            "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

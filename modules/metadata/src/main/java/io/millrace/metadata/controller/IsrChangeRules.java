@@ -62,7 +62,8 @@ final class IsrChangeRules {
         boolean isSet = new HashSet<>(members).size() == members.size();
         if (!isSet || !state.replicas().containsAll(members)) return Errors.INVALID_REQUEST;
         if (!members.contains(leader) && !canTakeOver(members, state)) return Errors.INVALID_REQUEST;
-        boolean hasEnough = state.inSync().size() >= MinInSyncReplicas.of(image, topic.name(), state);
+        boolean hasEnough =
+                MinInSyncReplicas.isMetBy(image, state.inSync(), MinInSyncReplicas.of(image, topic.name(), state));
         boolean allMay =
                 change.inSync().stream().allMatch(member -> isEligibleForIsr(image, member, state.inSync(), hasEnough));
         return allMay ? Errors.NONE : Errors.INELIGIBLE_REPLICA;

@@ -251,13 +251,10 @@ final class LeaderAndIsrRules {
                 replicas.move());
         int minInSync = MinInSyncReplicas.of(image, topic.name(), next);
         for (int id : inSync) {
-            if (id != leader && inSync.size() > minInSync && eligibility.isDemoted(id))
-                return withLeaderAndIsr(
-                        topic,
-                        state,
-                        replicas,
-                        inSync.stream().filter(other -> other != id).toList(),
-                        complete);
+            if (id == leader || !eligibility.isDemoted(id)) continue;
+            var others = inSync.stream().filter(other -> other != id).toList();
+            if (MinInSyncReplicas.isMetBy(image, others, minInSync))
+                return withLeaderAndIsr(topic, state, replicas, others, complete);
         }
         // only the leader can confirm a new partition, see [IsrChangeRules]
         boolean isUnconfirmed = state.isUnconfirmed()

@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import io.millrace.config.TopicSettings;
+import java.util.List;
 import java.util.Map;
 
 /// Determines how many replicas of a partition must be in sync to accept produce requests with acks=all, and for
@@ -34,6 +35,15 @@ public final class MinInSyncReplicas {
     /// @param settings the topic's own settings
     public static int ofNewTopic(ClusterImage image, Map<String, String> settings, int replicas) {
         return of(image, settings, replicas);
+    }
+
+    /// Whether an ISR needs no demoted replica in addition. Nodes that are about to stop or cannot write do not count.
+    public static boolean isMetBy(ClusterImage image, List<Integer> inSync, int minInSync) {
+        return inSync.stream()
+                        .flatMap(id -> image.node(id).stream())
+                        .filter(Node::isServing)
+                        .count()
+                >= minInSync;
     }
 
     /// The default for this number of replicas.

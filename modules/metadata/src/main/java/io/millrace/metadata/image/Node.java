@@ -60,11 +60,16 @@ public record Node(
         return demotion.isInForce();
     }
 
+    /// Whether the cluster can count on this node where it has to: it is active, or only demoted.
+    public boolean isServing() {
+        return isActive() || (isDemoted() && !isFenced());
+    }
+
     /// Whether a replica of this node that has caught up may join an ISR.
     ///
-    /// @param hasEnoughInSync whether the ISR has `min.insync.replicas` without it
+    /// @param hasEnoughInSync see [MinInSyncReplicas#isMetBy]
     public boolean mayJoinIsr(boolean hasEnoughInSync) {
-        return isActive() || (isDemoted() && !isFenced() && !hasEnoughInSync);
+        return hasEnoughInSync ? isActive() : isServing();
     }
 
     public Optional<Endpoint> endpoint(String listener) {

@@ -52,6 +52,17 @@ class DemotedNodeTest {
     }
 
     @Test
+    void itTakesOverFromTheOnlyOtherReplicaThatStopsInOrder() {
+        cluster.create("pair", 1, 2);
+        demote(1);
+        assertState("pair", 2, List.of(2));
+        cluster.execute(new NodeCommand.ResignNode(2, cluster.incarnation(2), true));
+        cluster.changeIsr("pair", 1, 2);
+        cluster.fence(2);
+        assertState("pair", 1, List.of(1));
+    }
+
+    @Test
     void onlyAMinorityIsDemoted() {
         demote(1);
         assertInstanceOf(ControllerResponse.Refused.class, demote(2));
