@@ -250,8 +250,9 @@ final class ClusterBalancer {
                 && partition.hasLeader()
                 && partition.target().stream()
                         .filter(id -> !partition.inSync().contains(id))
-                        .anyMatch(id ->
-                                image.node(id).filter(node -> !node.isFenced()).isPresent());
+                        .anyMatch(id -> image.node(id)
+                                .filter(node -> !node.isFenced() && !node.isDemoted())
+                                .isPresent());
     }
 
     /// All moves that the request asks for, in the cluster as it is now, whether they are made or not.

@@ -288,7 +288,6 @@ final class NodeLivenessMonitor {
         } else if (logDir == null || node.isDemoted()) {
             if (node.isFenced() && heartbeat.isReady())
                 decideOnce(node, new ActivateNode(node.id(), node.incarnation()));
-
         } else {
             boolean isNeeded = metadataCache.newest().nodes().stream()
                     .noneMatch(other -> other.isActive() && other.id() != node.id());

@@ -68,7 +68,6 @@ public final class ReachableNodes {
     }
 
     public Errors leaderError(PartitionState partition) {
-
         int leader = shard.leaderForClients(partition);
         if (leader == PartitionState.NO_LEADER || shard.isLost(leader)) return Errors.LEADER_NOT_AVAILABLE;
         return nodesById.containsKey(leader) ? Errors.NONE : Errors.LISTENER_NOT_FOUND;

@@ -13,12 +13,16 @@ public final class WaitWindow {
 
     private static final long MAX_AGE_MS = 2_000;
 
+    /// After a longer time without waits, the earlier samples are forgotten.
+    private static final long MAX_GAP_MS = 30_000;
+
     /// Missing samples count as 0.
     private final long[] samplesMs = new long[SIZE];
     private int latest = -1;
     private long latestAtMs;
 
     public void add(long waitMs, long nowMs) {
+        if (nowMs - latestAtMs > MAX_GAP_MS) Arrays.fill(samplesMs, 0);
         latest = (latest + 1) % SIZE;
         samplesMs[latest] = waitMs;
         latestAtMs = nowMs;

@@ -238,7 +238,7 @@ public final class NodeRegistration {
     }
 
     private boolean isAlone() {
-        return quorum.image().nodes().stream().noneMatch(node -> node.isActive() && node.id() != nodeId);
+        return quorum.image().nodes().stream().noneMatch(node -> node.isServing() && node.id() != nodeId);
     }
 
     /// Fences this node while its partitions still follow their leaders, if there are other nodes. So producers

@@ -40,7 +40,7 @@ public record ShutdownFlush(TieringRuntime tiering, Quorum quorum, int nodeId) {
             return;
         // the last broker has flushed when it stopped
         if (image.brokers().stream().allMatch(Node::isFenced)) return;
-        boolean isLast = !hasMajority(image, node -> node.isActive() && node.id() != nodeId);
+        boolean isLast = !hasMajority(image, node -> node.isServing() && node.id() != nodeId);
         Predicate<PartitionState> isWanted = state -> isLast || state.leader() == nodeId;
         if (!isLast
                 && image.topics().stream()

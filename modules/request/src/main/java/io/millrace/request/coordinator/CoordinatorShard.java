@@ -86,6 +86,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
 
     private boolean isLoaded;
     private boolean isClosed;
+    private boolean wasCutOff;
     private final Promise<Errors> failure = new Promise<>();
 
     private CoordinatorShard(Shard shard, Uuid topicId, int index, int epoch, Setup<M, C, R, A> setup) {
@@ -134,9 +135,9 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
     }
 
     /// Whether this coordinator has to be reloaded immediately: it was closed because its partition went offline,
-    /// and the partition has been reopened.
+    /// and the partition has been reopened; or because this node was cut off, which has ended.
     boolean mustReload() {
-        return isClosed && canReload() && shard.partitionIfOpen(topicId, index) != log.partition;
+        return isClosed && canReload() && (wasCutOff || shard.partitionIfOpen(topicId, index) != log.partition);
     }
 
     /// Whether the coordinator can be reloaded: the partition is open, and led by this node.
@@ -358,7 +359,8 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
 
     private void onPartitionChange() {
         if (isClosed || log.partition == null) return;
-        if (!log.partition.isLeader() || log.partition.isCutOff()) {
+        wasCutOff = log.partition.isCutOff();
+        if (!log.partition.isLeader() || wasCutOff) {
             closeFailed();
             return;
         }

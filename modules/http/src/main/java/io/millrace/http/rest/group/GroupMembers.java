@@ -121,7 +121,7 @@ public final class GroupMembers {
             if (members.containsKey(key)) return true;
         }
         for (var node : kafka.image().nodes()) {
-            boolean isOther = node.isActive() && node.id() != kafka.nodeId();
+            boolean isOther = node.isServing() && node.id() != kafka.nodeId();
             if (isOther && otherNodes.releaseMember(node.id(), key.encode())) return true;
         }
         return false;

@@ -51,12 +51,12 @@ public final class MetricsRoutes {
     private RestResponse collect(KafkaSession kafka, String request) throws Problem, IOException, InterruptedException {
         // metrics name topics and tell about the whole cluster
         PermissionCheck.require(kafka, List.of(Permission.onCluster(Operation.DESCRIBE)));
-        var active = kafka.image().nodes().stream()
-                .filter(Node::isActive)
+        var serving = kafka.image().nodes().stream()
+                .filter(Node::isServing)
                 .map(Node::id)
                 .toList();
         var responses = new ArrayList<String>();
-        NodeRequests.sendToAll(active, node -> read(kafka.nodeId(), node, request))
+        NodeRequests.sendToAll(serving, node -> read(kafka.nodeId(), node, request))
                 .forEach((node, response) ->
                         response.ifPresent(json -> responses.add("{\"node\":%d,%s}".formatted(node, json))));
         var json = "[" + String.join(",", responses) + "]";
