@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// The processes of a soak test: three nodes, their object store, and a fourth node as the source of a link.
 final class SoakCluster {
@@ -22,14 +24,28 @@ final class SoakCluster {
     private final Path oldHome;
     private final Path newHome;
     private final Path out;
+    private final @Nullable SickNodeScript script;
 
-    SoakCluster(Path oldHome, Path newHome, Path out) throws IOException {
+    /// @param script null if nodes cannot be made sick on this machine
+    SoakCluster(Path oldHome, Path newHome, Path out, @Nullable SickNodeScript script) throws Exception {
         this.oldHome = oldHome;
         this.newHome = newHome;
         this.out = out;
+        this.script = script;
+        if (script != null) script.run("create", port(1), port(2), port(3));
         store = new MinioServer(out, firstPort, secret);
-        for (int i = 1; i <= 3; i++) nodes.add(new SoakNode(out, "node" + i, firstPort + 10 * i, store.settings()));
-        source = new SoakNode(out, "source", firstPort + 40, "");
+        for (int i = 1; i <= 3; i++) nodes.add(newNode(i));
+        source = new SoakNode(out, "source", port(4), "");
+    }
+
+    private SoakNode newNode(int number) throws IOException {
+        var name = "node" + number;
+        if (script == null) return new SoakNode(out, name, port(number), store.settings());
+        return new SoakNode(out, name, port(number), store.settings(), script.data(number), script.command("run", number));
+    }
+
+    private int port(int node) {
+        return firstPort + 10 * node;
     }
 
     /// Starts the nodes with the old release, and creates the user of the clients and the link.
@@ -54,6 +70,8 @@ final class SoakCluster {
             awaitHealthy();
         }
         run("cluster upgrade");
+        // relapses would prolong the default probation to ten minutes
+        run("config set cluster.demotion.probation.ms=1000 --broker default");
     }
 
     void restart(SoakNode node) throws Exception {
@@ -90,6 +108,29 @@ final class SoakCluster {
     void sample(Trends trends) throws Exception {
         for (var node : nodes) node.sample(trends);
         trends.add(Trends.Measure.STORE, "bucket", DiskUsage.megabytes(store.bucket()));
+    }
+
+    SoakNode controller() throws IOException {
+        var latest = nodes.getFirst();
+        for (var node : nodes) if (node.controllerTerm() > latest.controllerTerm()) latest = node;
+        return latest;
+    }
+
+    /// What the nodes have logged since the last call.
+    String pollLogs() throws IOException {
+        var lines = new StringBuilder();
+        for (var node : nodes) lines.append(node.pollLog());
+        return lines.toString();
+    }
+
+    String peekLogs() throws IOException {
+        var lines = new StringBuilder();
+        for (var node : nodes) lines.append(node.peekLog());
+        return lines.toString();
+    }
+
+    SickNodeScript script() {
+        return Objects.requireNonNull(script, "nodes cannot be made sick on this machine");
     }
 
     SoakClients clients() throws IOException {

@@ -22,6 +22,8 @@ final class SoakNode {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    private static final Pattern CONTROLLER_TERM = Pattern.compile("became the controller in term (\\d+)");
+
     /// Everything that takes hours or days by default expires within ten minutes.
     private static final String TIMERS = """
         connections.max.idle.ms=120000
@@ -47,12 +49,19 @@ final class SoakNode {
     private final Path data;
     private final Path config;
     private final Path log;
+    private final List<String> commandPrefix;
     private @Nullable Process process;
+    private int polledLogChars;
 
     SoakNode(Path out, String name, int port, String settings) throws IOException {
+        this(out, name, port, settings, out.resolve("data").resolve(name), List.of());
+    }
+
+    SoakNode(Path out, String name, int port, String settings, Path data, List<String> commandPrefix) throws IOException {
         this.name = name;
         this.port = port;
-        data = out.resolve("data").resolve(name);
+        this.data = data;
+this.commandPrefix = commandPrefix;
         log = out.resolve(name + ".log");
         var own = """
             listeners=SASL_SSL://%s,PLAINTEXT://%s
@@ -70,7 +79,8 @@ final class SoakNode {
 
     /// Starts the release in `home`, and waits until the node is ready.
     void start(Path home, List<String> options) throws Exception {
-        var command = new ArrayList<>(List.of(home.resolve("bin/millrace").toString(), "start", "--config=" + config));
+        var command = new ArrayList<>(commandPrefix);
+command.addAll(List.of(home.resolve("bin/millrace").toString(), "start", "--config=" + config));
         command.addAll(options);
         var started = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -129,6 +139,28 @@ final class SoakNode {
         try (var body = connection.getInputStream()) {
             return new String(body.readAllBytes(), UTF_8);
         }
+    }
+
+    /// The latest term in which this node was the controller, or -1.
+    long controllerTerm() throws IOException {
+        return CONTROLLER_TERM.matcher(readLog()).results().mapToLong(line -> Long.parseLong(line.group(1))).max().orElse(-1);
+    }
+
+    /// The lines that were logged since the last call.
+    String pollLog() throws IOException {
+        var lines = peekLog();
+        polledLogChars += lines.length();
+        return lines;
+    }
+
+    String peekLog() throws IOException {
+        return readLog().substring(polledLogChars);
+    }
+
+    /// Without a line that is still being written.
+    private String readLog() throws IOException {
+        var text = new String(Files.readAllBytes(log), UTF_8);
+        return text.substring(0, text.lastIndexOf('\n') + 1);
     }
 
     /// The options with which a new node joins the cluster of this node.

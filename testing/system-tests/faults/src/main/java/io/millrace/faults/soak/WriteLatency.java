@@ -49,10 +49,21 @@ final class WriteLatency {
         return summary;
     }
 
-    /// The writes so far, whose waits are left out of the total.
-    synchronized Summary endWarmUp() {
-        total.clear();
+    /// Like [#endInterval], but leaves these waits out of the total.
+    synchronized Summary endSeparateInterval() {
+        interval.forEach((waitMs, writes) -> total.merge(waitMs, -writes, Long::sum));
+        total.values().removeIf(writes -> writes == 0);
         return endInterval();
+    }
+
+    /// 0 if no write was acknowledged in this interval.
+    synchronized long intervalMedianMs() {
+        long remaining = count(interval) / 2;
+        for (var wait : interval.entrySet()) {
+            remaining -= wait.getValue();
+            if (remaining < 0) return wait.getKey();
+        }
+        return 0;
     }
 
     synchronized Summary total() {
