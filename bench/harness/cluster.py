@@ -38,7 +38,7 @@ COMPARED = [KAFKA, KAFKA_SYNCED, MILLRACE]
 class Cluster:
     """One node or three. Entering it starts them on empty storage; leaving it stops them and deletes their data."""
 
-    def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT, gc_log=False):
+    def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT, gc_log=False, sick_disks=""):
         """`settings` are `name=value` and apply only to Millrace."""
         self.options, self.target, self.nodes, self.settings, self.port = options, target, nodes, settings, port
         self.state = tools.SCRATCH / f"state-{port}"
@@ -46,7 +46,7 @@ class Cluster:
         applied = (*settings, *options.millrace_settings) if target.product == "millrace" else ()
         self.environment = dict(os.environ, BENCH_STATE=str(self.state), BENCH_PORT=str(port),
                                 BENCH_SETTINGS=" ".join((*target.settings, *applied)),
-                                BENCH_KEYSTORE=_new_keystore() if tls else "")
+                                BENCH_KEYSTORE=_new_keystore() if tls else "", BENCH_SICK_DISKS=str(sick_disks))
         if gc_log:
             self.environment["JDK_JAVA_OPTIONS"] = f"-Xlog:async -Xlog:gc,gc+phases:file={self.state}/gc-%p.txt"
 

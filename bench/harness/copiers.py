@@ -26,7 +26,7 @@ class Link(contextlib.AbstractContextManager):
         self.command("resume")
 
     def command(self, name, *arguments):
-        return tools.output(tools.ROOT / "dist/target/millrace/bin/millrace", "link", name, LINK, *arguments,
+        return tools.output(tools.MILLRACE_JARS.parent / "bin/millrace", "link", name, LINK, *arguments,
                             "--bootstrap-server", self.destination.bootstrap)
 
 

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 PRODUCE, FETCH, LIST_OFFSETS, METADATA, OFFSET_COMMIT, JOIN_GROUP, SYNC_GROUP = 0, 1, 2, 3, 8, 11, 14
 CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS, DESCRIBE_QUORUM = 19, 20, 44, 45, 55
+FIND_COORDINATOR, ELECT_LEADERS = 10, 43
 NOT_LEADER, TOPIC_ALREADY_EXISTS = 6, 36
 RETRIABLE = 7, 38, 41  # of CreateTopics: a timeout, too few nodes that are up, no controller
 
@@ -134,6 +135,15 @@ class Connection:
         assignment = _bytes(bytes(2) + _one_topic(topic, [struct.pack(">i", p) for p in partitions]) + _bytes(b""))
         body = _string(group) + struct.pack(">i", generation) + member + _array([member + assignment])
         return self._call(SYNC_GROUP, 0, body).take("h") == 0
+
+    def coordinator(self, group):
+        """The id of the node that coordinates the group, or None."""
+        error, node = self._call(FIND_COORDINATOR, 0, _string(group)).take("hi")
+        return None if error else node
+
+    def elect_preferred_leaders(self):
+        """Of all partitions, where that is possible."""
+        self._call(ELECT_LEADERS, 0, struct.pack(">ii", -1, 10_000))
 
     def controller(self):
         """The id of the node that leads the metadata quorum, or None."""

@@ -3,6 +3,8 @@ import math
 import statistics
 
 OVERLOADED = "overloaded"  # instead of a latency
+NOT_RECOVERED = "not recovered"  # instead of the time of a recovery
+INFINITE = OVERLOADED, NOT_RECOVERED
 
 
 class Results:
@@ -12,12 +14,12 @@ class Results:
 
     def add(self, column, load, figures):
         for name, value in figures.items():
-            if isinstance(value, (int, float)) or value == OVERLOADED:
+            if isinstance(value, (int, float)) or value in INFINITE:
                 self.figures.setdefault(column, {}).setdefault(f"{load}.{name}", []).append(value)
 
     def values(self, column, key):
-        """The latency of an overloaded broker is infinite."""
-        return [math.inf if value == OVERLOADED else value for value in self.figures.get(column, {}).get(key, [])]
+        """The latency of an overloaded broker is infinite, and so is a recovery that was not seen."""
+        return [math.inf if value in INFINITE else value for value in self.figures.get(column, {}).get(key, [])]
 
     def median(self, column, key):
         """None if the figure was not measured."""

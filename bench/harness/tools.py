@@ -12,7 +12,8 @@ ROOT = BENCH.parent
 PROGRAMS = BENCH / "programs"
 SCRATCH = Path(os.environ.get("BENCH_DIR", "/tmp/bench")).absolute()
 CLIENT_JARS = SCRATCH / "lib-client"
-MILLRACE_JARS = ROOT / "dist/target/millrace/lib"
+LAUNCHER = Path(os.environ.get("BENCH_MILLRACE") or ROOT).absolute() / "bin/millrace"
+MILLRACE_JARS = Path(os.environ.get("BENCH_MILLRACE") or ROOT / "dist/target/millrace").absolute() / "lib"
 COPY_DEPENDENCIES = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
 
 
@@ -27,7 +28,7 @@ def prepare(with_kafka):
             sys.exit(f"compare: needs {program}, which is not on the PATH")
     SCRATCH.mkdir(parents=True, exist_ok=True)
     os.environ["BENCH_DIR"] = str(SCRATCH)
-    _require("building Millrace", ROOT / "bin/millrace", "prepare")
+    _require("building Millrace", LAUNCHER, "prepare")
     os.environ["JAVA_HOME"] = _jdk_of_launcher()
     _compile("rawload", "-pthread", "-msse4.2")
     _compile("limits")
@@ -59,7 +60,7 @@ def output(*command):
 def _jdk_of_launcher():
     """The launcher knows where JDKs are installed, so this asks the JVM that it starts."""
     environment = dict(os.environ, MILLRACE_CLI_JVM_OPTS="-XshowSettings:properties")
-    printed = subprocess.run([ROOT / "bin/millrace", "--version"], env=environment, capture_output=True, text=True)
+    printed = subprocess.run([LAUNCHER, "--version"], env=environment, capture_output=True, text=True)
     return re.search(r"java\.home = (.*)", printed.stderr)[1]
 
 

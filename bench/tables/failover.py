@@ -1,23 +1,31 @@
-"""For how long a partition cannot be written when its leader fails, in a cluster of three nodes.
-
-These are the faults that a signal causes. Those of disks and networks need root: testing/system-tests/cluster-faults.
-"""
+"""For how long clients are held up when one of three nodes fails, or is sick."""
 import contextlib
 import itertools
+import math
 import os
+import random
 import signal
 import statistics
 import threading
 import time
 
-from harness import system
-from harness.cluster import KAFKA, MILLRACE
+from harness import sickness, steady, system, tools
+from harness.cluster import KAFKA, MILLRACE, partitions_by_leader
 from harness.protocol import Connection, batch_of
+from harness.results import NOT_RECOVERED
 from harness.table import Row, Step, Table
 
 PARTITIONS, ROUNDS = 12, 5
 PROBE_INTERVAL_S, PROBE_TIMEOUT_S = 0.025, 1
 BLOCKED = "writes blocked, median; maximum, s", "median_s", "max_s"
+
+SICKNESSES = {"slow-disk": "each sync takes 0.8 s", "unreachable": "leader unreachable for its peers",
+              "isolated": "leader isolated from its peers", "link-down": "one link down",
+              "frozen-disk": "file system frozen"}
+LIBRARIES = "Java", "librdkafka"
+RECOVERY_LIMIT_S, QUIET_S = 40, 5
+MIN_SICK_S = 15  # longer than Kafka's session timeout, before which a fault may have no effect
+SHORT_PROBATION = "cluster.demotion.probation.ms=2000"  # it doubles with each fault, and the next row waits for it
 
 
 def fault(name, how, hits_controller=False):
@@ -98,12 +106,94 @@ class Probe(threading.Thread):
         return max(later - earlier for earlier, later in itertools.pairwise(self.acks) if later > began)
 
 
+def sick_node(name):
+    """The victim leads partitions and coordinates the groups, but is not the controller."""
+    def measure(cluster):
+        cluster.restart_ended_node()
+        await_in_sync(cluster, "first")
+        topics = [cluster.create_topic(steady.PARTITIONS) for _ in LIBRARIES]
+        victim, peer = followers_of_quorum(cluster)
+        clients = [steady.SteadyClient(library, cluster, topic, group_on(cluster, victim, topic))
+                   for library, topic in zip(LIBRARIES, topics)]
+        with contextlib.ExitStack() as stack:
+            for client in clients:
+                stack.enter_context(client)
+            system.until(lambda: all(client.is_steady() for client in clients), 90, "a steady latency", 0.5)
+            if not all(cluster.addresses[victim] in partitions_by_leader(cluster.metadata(t)) for t in topics):
+                raise system.Failed(f"{name}: the victim leads no partition")
+            tools.log(f"    {name}: node {victim + 1}")
+            with sickness.fault(name, victim, peer):
+                recoveries = await_recoveries(clients)
+        cluster.restart_ended_node()
+        for client, figures in zip(clients, recoveries):
+            await_in_sync(cluster, client.topic)
+            yield f"{name}-{client.library}", figures | {"lost": client.count_lost()}
+    return measure
+
+
+def await_recoveries(clients):
+    """Returns for each client {event: the seconds until records had it as quickly as before}."""
+    began = time.monotonic()
+    time.sleep(MIN_SICK_S)
+    while True:
+        recoveries = [{event: client.recovery_s(event, began) for event in steady.EVENTS} for client in clients]
+        last_s = max(max(each.values()) for each in recoveries)
+        if time.monotonic() - began > min(last_s, RECOVERY_LIMIT_S) + QUIET_S:
+            return [{f"{event}_s": NOT_RECOVERED if seconds > RECOVERY_LIMIT_S else seconds
+                     for event, seconds in each.items()} for each in recoveries]
+        time.sleep(0.5)
+
+
+def await_in_sync(cluster, topic):
+    """Asks every node, since a node that was sick may have stale metadata."""
+    def is_in_sync(address):
+        with Connection(address, 5) as connection:
+            return {len(each.in_sync) for each in connection.metadata(topic).partitions.values()} == {cluster.nodes}
+
+    system.until(lambda: all(map(is_in_sync, cluster.addresses)), 120, "all replicas in sync", 0.2)
+
+
+def followers_of_quorum(cluster):
+    """The indexes of the two nodes that are not the controller, in random order."""
+    with cluster.connect() as connection:
+        controller = system.until(connection.controller, 30, "a controller")
+        brokers = connection.metadata("first").brokers
+    return random.sample([cluster.addresses.index(brokers[node]) for node in brokers if node != controller], 2)
+
+
+def group_on(cluster, index, prefix):
+    """The name of a group that a node coordinates."""
+    def find():
+        with cluster.connect() as connection:
+            connection.elect_preferred_leaders()  # Kafka would take minutes to undo the previous fault
+            time.sleep(0.5)
+            brokers = connection.metadata("first").brokers
+            return next((group for group in (f"{prefix}-{number}" for number in range(20))
+                         if brokers.get(connection.coordinator(group)) == cluster.addresses[index]), None)
+
+    return system.until(find, 60, "a group on the victim")
+
+
+class RecoveryRow(Row):
+    def __init__(self, name, library):
+        super().__init__(f"{SICKNESSES[name]}, {library}", f"{name}-{library}",
+                         "s until the earlier latency: writer; consumer; records lost",
+                         "acknowledged_s", "consumed_s", "lost")
+
+    def cell(self, results, column):
+        values = [results.median(column, key) for key in self.keys]
+        return "; ".join(f"not within {RECOVERY_LIMIT_S} s" if value == math.inf else f"{round(value, 1):g}"
+                         for value in values if value is not None)
+
+
 TABLE = Table(
     "Failover",
     [KAFKA.column, MILLRACE.column],
     [Step([KAFKA, MILLRACE], leader_killed, fault("controller", signal.SIGKILL, hits_controller=True),
-          fault("stop", signal.SIGTERM), fault("pause", signal.SIGSTOP), nodes=3)],
+          fault("stop", signal.SIGTERM), fault("pause", signal.SIGSTOP), nodes=3),
+     sickness.SickStep([KAFKA, MILLRACE], *map(sick_node, SICKNESSES), settings=[SHORT_PROBATION])],
     [Row("leader killed", "kill", *BLOCKED),
      Row("controller killed", "controller", *BLOCKED),
      Row("leader shut down cleanly", "stop", *BLOCKED),
-     Row("leader paused", "pause", *BLOCKED)])
+     Row("leader paused", "pause", *BLOCKED),
+     *(RecoveryRow(name, library) for name in SICKNESSES for library in LIBRARIES)])

@@ -144,7 +144,7 @@ def many_objects(cluster):
 def restore(cluster):
     """Replaces the data of a node that is not running."""
     system.remove(cluster.state / "data")
-    command = tools.words(tools.ROOT / "bin/millrace", "start", "--data", cluster.state / "data", "--listen",
+    command = tools.words(tools.LAUNCHER, "start", "--data", cluster.state / "data", "--listen",
                           cluster.addresses[0], "--http", "127.0.0.1:0", "--restore-from", FOLDER.as_uri())
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as node:
         is_ready = any("is ready" in line for line in node.stdout)

@@ -1,6 +1,7 @@
 # Sourced by the scripts beside it: starts Apache Kafka in the way in which ../target/lib.sh starts Millrace, with the
 # same environment variables. KAFKA_HEAP_OPTS replaces the size of the heap.
 HERE="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
+. "$HERE/../target/sickness.sh"
 BENCH_DIR="${BENCH_DIR:-/tmp/bench}"
 STATE="${BENCH_STATE:-$BENCH_DIR/kafka}"
 PORT="${BENCH_PORT:-19092}"
@@ -59,7 +60,7 @@ format() {
 
 # start_node N: starts node N in the background.
 start_node() {
-  setsid nohup "${JAVA[@]}" "${JVM_OPTIONS[@]}" kafka.Kafka "$STATE/data$1.properties" \
+  exec_node "$1" "${JAVA[@]}" "${JVM_OPTIONS[@]}" kafka.Kafka "$STATE/data$1.properties" \
     >>"$STATE/node$1.log" 2>&1 </dev/null &
   echo $! >"$STATE/pid$1"
 }
@@ -70,6 +71,7 @@ start() {
   if [ -z "${2:-}" ]; then
     rm -rf "$STATE"
     mkdir -p "$STATE"
+    link_disks "$STATE"
     for n in $(seq "$nodes"); do format "$n" "$nodes"; done
   fi
   for n in ${3:-$(seq "$nodes")}; do start_node "$n"; done

@@ -4,7 +4,8 @@
 # BENCH_SETTINGS more settings, as `name=value` separated by spaces. With BENCH_KEYSTORE, a PKCS12 file whose password
 # is `benchmark`, a node also accepts TLS, on its port plus 9.
 ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
-MILLRACE="$ROOT/dist/target/millrace/bin/millrace"
+. "$ROOT/bench/target/sickness.sh"
+MILLRACE="${BENCH_MILLRACE:-$ROOT/dist/target/millrace}/bin/millrace"
 BENCH_DIR="${BENCH_DIR:-/tmp/bench}"
 PORT="${BENCH_PORT:-19192}"
 
@@ -34,7 +35,7 @@ start_node() {
       --set "ssl.keystore.location=$BENCH_KEYSTORE" --set ssl.keystore.password=benchmark)
   fi
   for setting in ${BENCH_SETTINGS:-}; do options+=(--set "$setting"); done
-  setsid nohup "$MILLRACE" start --data "$state/$data" "${listen[@]}" --http 127.0.0.1:0 \
+  exec_node "${data#data}" "$MILLRACE" start --data "$state/$data" "${listen[@]}" --http 127.0.0.1:0 \
     --set auto.create.topics.enable=false --set group.initial.rebalance.delay.ms=0 \
     --set log.segment.delete.delay.ms=1000 "$@" "${options[@]}" >>"$state/$log" 2>&1 </dev/null &
   echo $!
