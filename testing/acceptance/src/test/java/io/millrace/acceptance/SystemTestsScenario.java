@@ -34,7 +34,7 @@ class SystemTestsScenario {
                 "wrong-clock",
                 "resize",
                 "busy-cluster",
-                "soak --minutes 11",
+                "soak --minutes 16",
                 "cluster-faults --rounds 5"
             })
     void theScriptPasses(String command) {

@@ -35,9 +35,11 @@ final class Demotions {
     void onSickness(String title, Set<String> sick, String log, long medianWaitMs, long longestWaitMs) {
         var prefix = "NOT WORKED AROUND in " + title + ": ";
         if (sick.stream()
-                .noneMatch(id -> log.contains("node " + id + " is demoted: ") || log.contains("fencing node " + id + ",")))
+                .noneMatch(
+                        id -> log.contains("node " + id + " is demoted: ") || log.contains("fencing node " + id + ",")))
             violations.add(prefix + "the node was neither demoted nor fenced");
-        if (medianWaitMs >= MAX_MEDIAN_WAIT_MS) violations.add(prefix + "the median write took " + medianWaitMs + " ms");
+        if (medianWaitMs >= MAX_MEDIAN_WAIT_MS)
+            violations.add(prefix + "the median write took " + medianWaitMs + " ms");
         if (longestWaitMs > MAX_WAIT_MS) violations.add(prefix + "a write took " + longestWaitMs + " ms");
     }
 

@@ -49,12 +49,12 @@ enum Disturbance {
                 victim.stop(this == KILL ? "KILL" : "TERM");
                 Thread.sleep(random.nextLong(OUTAGE.toMillis()));
                 cluster.restart(victim);
- if (this == KILL) return new Impact.Interruption(Set.of(victim.id()));
+                if (this == KILL) return new Impact.Interruption(Set.of(victim.id()));
             }
             case FREEZE -> {
-freeze(any.pid(), FROZEN);
-return new Impact.Interruption(Set.of(any.id()));
-}
+                freeze(any.pid(), FROZEN);
+                return new Impact.Interruption(Set.of(any.id()));
+            }
             case LOSE_DISK -> cluster.replace(victim);
             case FREEZE_STORE -> freeze(cluster.store().pid(), OUTAGE.multipliedBy(2));
             case DRAIN -> runAndUndo(cluster, "node drain " + any.id(), "node drain --undo " + any.id());
@@ -65,13 +65,14 @@ return new Impact.Interruption(Set.of(any.id()));
             case VERIFY_STORE -> cluster.run("storage verify");
             case PAUSE_LINK -> runAndUndo(cluster, "link pause source", "link resume source");
             case SLOW_DISK, UNREACHABLE, ISOLATED, LINK_DOWN, FROZEN_DISK -> {
-                return makeSick(cluster, latency, (round + ordinal()) % 2 == 0, random);
+                return makeSick(cluster, latency, round % 2 == 0, random);
             }
         }
         return Impact.NONE;
     }
 
-    private Impact makeSick(SoakCluster cluster, WriteLatency latency, boolean hitsController, Random random) throws Exception {
+    private Impact makeSick(SoakCluster cluster, WriteLatency latency, boolean hitsController, Random random)
+            throws Exception {
         var nodes = cluster.nodes();
         var controller = cluster.controller();
         var others = new ArrayList<>(nodes);

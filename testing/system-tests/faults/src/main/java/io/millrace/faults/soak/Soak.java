@@ -49,13 +49,14 @@ final class Soak {
     static void main(String[] args) throws Exception {
         var out = Path.of(args[4]);
         var script = args[5].isEmpty() ? null : new SickNodeScript(Path.of(args[5]), out.resolve("data"));
-var kinds = EnumSet.range(Disturbance.KILL, script == null ? Disturbance.PAUSE_LINK : Disturbance.FROZEN_DISK);
+        var kinds = EnumSet.range(Disturbance.KILL, script == null ? Disturbance.PAUSE_LINK : Disturbance.FROZEN_DISK);
         var cluster = new SoakCluster(Path.of(args[2]), Path.of(args[3]), out, script);
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         cluster.start();
-        boolean passed = new Soak(cluster, out).run(Integer.parseInt(args[0]), kinds, new Random(Long.parseLong(args[1])));
+        boolean passed =
+                new Soak(cluster, out).run(Integer.parseInt(args[0]), kinds, new Random(Long.parseLong(args[1])));
         System.exit(passed ? 0 : 1);
     }
 
@@ -104,10 +105,11 @@ var kinds = EnumSet.range(Disturbance.KILL, script == null ? Disturbance.PAUSE_L
 
     private void endMinute(int minute, Disturbance step, Impact impact) throws IOException {
         var name = step + (impact instanceof Impact.Sickness sick && sick.hitsController() ? " (controller)" : "");
-        var title = "minute " + minute + ", " + name + (impact.nodes().isEmpty() ? "" : " of " + new TreeSet<>(impact.nodes()));
+        var title = "minute " + minute + ", " + name
+                + (impact.nodes().isEmpty() ? "" : " of " + new TreeSet<>(impact.nodes()));
         var writes = switch (impact) {
             case Impact.Interruption _ -> latency.endInterval();
-            case Impact.Sickness(var nodes, _, var log, var medianWaitMs) -> {
+            case Impact.Sickness(var nodes, var _, var log, var medianWaitMs) -> {
                 var separate = latency.endSeparateInterval();
                 demotions.onSickness(title, nodes, log, medianWaitMs, (long) separate.longestMs());
                 yield separate;
@@ -125,7 +127,11 @@ var kinds = EnumSet.range(Disturbance.KILL, script == null ? Disturbance.PAUSE_L
         Files.writeString(out.resolve("trends.svg"), TrendPlot.svg(trends));
         Files.write(out.resolve("findings.txt"), violations());
         System.out.printf(
-"%tT %s: %s%s%n", System.currentTimeMillis(), title, writes.describe(), violations().isEmpty() ? "" : "; see findings.txt");
+                "%tT %s: %s%s%n",
+                System.currentTimeMillis(),
+                title,
+                writes.describe(),
+                violations().isEmpty() ? "" : "; see findings.txt");
     }
 
     private List<String> violations() {
@@ -138,14 +144,16 @@ var kinds = EnumSet.range(Disturbance.KILL, script == null ? Disturbance.PAUSE_L
         var writes = latency.total();
         var lines = new ArrayList<>(records);
         lines.add("in minutes without a sick node: " + writes.describe());
-        longestWaitsMs.forEach((name, waits) -> lines.add("%d x %s: longest wait %d ms".formatted(waits.getCount(), name, waits.getMax())));
+        longestWaitsMs.forEach((name, waits) ->
+                lines.add("%d x %s: longest wait %d ms".formatted(waits.getCount(), name, waits.getMax())));
         demotions.onMinute("the final read", Set.of(), cluster.pollLogs());
         lines.add("demotions: " + demotions.lines().size());
         lines.addAll(demotions.lines());
         trends.changes().forEach(change -> lines.add(change.describe()));
         if (trends.changes().isEmpty()) lines.add("trends are unknown: they need a run of an hour");
         lines.addAll(violations());
-        boolean passed = findings.isEmpty() && demotions.violations().isEmpty()
+        boolean passed = findings.isEmpty()
+                && demotions.violations().isEmpty()
                 && writes.meetsGoal()
                 && trends.changes().stream().noneMatch(Trends.Change::isGrowth);
         lines.add(passed ? "passed" : "FAILED");

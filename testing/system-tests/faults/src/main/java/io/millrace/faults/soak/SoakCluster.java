@@ -41,7 +41,8 @@ final class SoakCluster {
     private SoakNode newNode(int number) throws IOException {
         var name = "node" + number;
         if (script == null) return new SoakNode(out, name, port(number), store.settings());
-        return new SoakNode(out, name, port(number), store.settings(), script.data(number), script.command("run", number));
+        return new SoakNode(
+                out, name, port(number), store.settings(), script.data(number), script.command("run", number));
     }
 
     private int port(int node) {

@@ -57,11 +57,12 @@ final class SoakNode {
         this(out, name, port, settings, out.resolve("data").resolve(name), List.of());
     }
 
-    SoakNode(Path out, String name, int port, String settings, Path data, List<String> commandPrefix) throws IOException {
+    SoakNode(Path out, String name, int port, String settings, Path data, List<String> commandPrefix)
+            throws IOException {
         this.name = name;
         this.port = port;
         this.data = data;
-this.commandPrefix = commandPrefix;
+        this.commandPrefix = commandPrefix;
         log = out.resolve(name + ".log");
         var own = """
             listeners=SASL_SSL://%s,PLAINTEXT://%s
@@ -80,7 +81,7 @@ this.commandPrefix = commandPrefix;
     /// Starts the release in `home`, and waits until the node is ready.
     void start(Path home, List<String> options) throws Exception {
         var command = new ArrayList<>(commandPrefix);
-command.addAll(List.of(home.resolve("bin/millrace").toString(), "start", "--config=" + config));
+        command.addAll(List.of(home.resolve("bin/millrace").toString(), "start", "--config=" + config));
         command.addAll(options);
         var started = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -143,7 +144,12 @@ command.addAll(List.of(home.resolve("bin/millrace").toString(), "start", "--conf
 
     /// The latest term in which this node was the controller, or -1.
     long controllerTerm() throws IOException {
-        return CONTROLLER_TERM.matcher(readLog()).results().mapToLong(line -> Long.parseLong(line.group(1))).max().orElse(-1);
+        return CONTROLLER_TERM
+                .matcher(readLog())
+                .results()
+                .mapToLong(line -> Long.parseLong(line.group(1)))
+                .max()
+                .orElse(-1);
     }
 
     /// The lines that were logged since the last call.

@@ -22,6 +22,17 @@ class SoakGoalsTest {
     }
 
     @Test
+    void aSeparateIntervalLeavesTheTotalAsItWas() {
+        var latency = new WriteLatency();
+        latency.onAcknowledged(2_000_000);
+        var before = latency.endInterval();
+        for (long waitMs : List.of(2L, 30L, 7_000L)) latency.onAcknowledged(waitMs * 1_000_000);
+        assertEquals(30, latency.intervalMedianMs());
+        assertEquals(new WriteLatency.Summary(3, 1, 7_000, 7_000), latency.endSeparateInterval());
+        assertEquals(before, latency.total());
+    }
+
+    @Test
     void aLeakIsGrowthButAWarmUpOrASpikeIsNot() {
         var trends = new Trends();
         for (int minute = 0; minute < 60; minute++) {
