@@ -6,12 +6,14 @@ import io.millrace.log.directory.LogDirectory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.net.Loop;
+import io.millrace.replica.Shard.LookupResult;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the idle partitions of a shard go dormant, and keeps dormant replicas up to date with the metadata
@@ -183,10 +185,13 @@ final class Dormancy {
         boolean isNewEpoch = !leadership.isOfEpoch(replica.leadership().epoch());
         boolean hasNewRules = !config.log().equals(replica.config().log())
                 || !config.tiering().equals(replica.config().tiering());
+        boolean isDeposed = replica.isLeader() && !leadership.isLocalLeader();
         replica.update(leadership, config);
         if (hasNewRules && replica.isLeader() && replica.tiers().remote().objects() != null) schedule.wakeSoon(slot);
         review(slot);
         if (isNewEpoch) replica.notifyListeners();
+        // the log may never open, if its disk hangs
+        if (isDeposed) slot.completeWaiters(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
     /// Decides what a replica does next, if it is dormant.

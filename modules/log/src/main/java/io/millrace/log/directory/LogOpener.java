@@ -38,6 +38,7 @@ final class LogOpener {
     private final LogRegistry registry;
     private final StrayDirectories strays;
     private final boolean isPageCacheSuspect;
+    private final WakeWaits wakeWaits;
 
     /// Logs that were closed after a failure and not reopened.
     private final Set<PartitionName> failedLogs = ConcurrentHashMap.newKeySet();
@@ -59,6 +60,7 @@ final class LogOpener {
         this.groupCommit = groupCommit;
         this.registry = registry;
         this.strays = strays;
+        this.wakeWaits = new WakeWaits(logDir.stallDetector());
         this.isPageCacheSuspect = isPageCacheSuspect;
     }
 
@@ -68,10 +70,19 @@ final class LogOpener {
         var loop = request.loop();
         Consumer<LogOpenResult> onDone = opened -> runOnLoop(loop, () -> whenDone.accept(opened));
         boolean isFirst = registry.claim(name, request.topicId(), claim -> {
+            boolean isWake = wasOpened(name) && !failedLogs.contains(name);
+            if (isWake) wakeWaits.onWakeRequested();
             try {
-                Runnable opening = () -> onDone.accept(openClaimed(claim, request, beforeOpening));
+                Runnable opening = () -> {
+                    if (!isWake) wakeWaits.onRecoveryStarted();
+                    var result = openClaimed(claim, request, beforeOpening);
+                    if (isWake) wakeWaits.onWakeEnded();
+                    else wakeWaits.onRecoveryEnded();
+                    onDone.accept(result);
+                };
                 logDir.fileIoExecutor().run(() -> submitOpen(name, opening));
             } catch (RejectedExecutionException e) {
+                if (isWake) wakeWaits.onWakeEnded();
                 registry.release(name, claim);
                 onDone.accept(new LogOpenResult.Failed(
                         new IOException("the log directory is closed, or its task queue is full", e)));
