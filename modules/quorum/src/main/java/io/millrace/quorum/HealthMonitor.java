@@ -51,7 +51,7 @@ public final class HealthMonitor {
 
     /// Read by the event loops that answer probes.
     private volatile HealthReport report =
-            new HealthReport(HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), new TreeMap<>());
+            new HealthReport(HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), List.of(), new TreeMap<>());
 
     /// Read by all event loops, and by the threads of health checks.
     private volatile boolean isCutOff;
@@ -94,6 +94,7 @@ public final class HealthMonitor {
                 waits.disk(nowMs),
                 heartbeats.isDiskStalled(),
                 probes.unreachable(),
+                probes.erratic(),
                 waits.followers(probes, nowMs));
         observations.onReport(context.nodeId(), report, nowMs);
         probes.sendRound(
@@ -144,6 +145,11 @@ public final class HealthMonitor {
     /// Whether this node has lost contact with the quorum, while other nodes may lead its partitions.
     public boolean isCutOff() {
         return isCutOff;
+    }
+
+    /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it loses.
+    boolean isErratic() {
+        return !report.erratic().isEmpty() && planner.isErratic(context.nodeId());
     }
 
     /// An event loop has measured how long some of its partitions wait for each follower, by node id.

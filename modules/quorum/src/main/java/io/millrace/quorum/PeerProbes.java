@@ -14,6 +14,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+/// Probes other nodes in rounds, and tracks which of them answer. Silence is counted in rounds, so a pause of this
+/// process counts against nobody. Runs on the quorum loop.
 
 /// Probes other nodes in rounds, and tracks which of them answer. Silence is counted in rounds, so a pause of this
 /// process counts against nobody. Runs on the quorum loop.
@@ -21,6 +24,12 @@ final class PeerProbes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int UNREACHABLE_AFTER_ROUNDS = 6;
+
+    /// An answer is late if it takes this much longer than the quicker answers. TCP resends a packet after 200 ms.
+    private static final long LATE_MS = 150;
+
+    /// Of the last 16 rounds.
+    private static final int ERRATIC_AFTER_LATE_ROUNDS = 3;
 
     /// So many nodes take their turn in a round, however large the cluster is.
     private static final int TURNS_PER_ROUND = 3;
@@ -31,6 +40,14 @@ final class PeerProbes {
         int silentRounds;
         boolean isAwaited;
         boolean hasRefused;
+        long sentMs;
+
+        /// One bit for each of the last 16 rounds in which it was probed; the lowest for the current round.
+        int lateRounds;
+
+        void checkLate(long nowMs) {
+            if (nowMs - sentMs >= roundTripMs + LATE_MS) lateRounds |= 1;
+        }
     }
 
     private final PeerChannels channels;
@@ -62,10 +79,12 @@ final class PeerProbes {
     }
 
     private void probe(int node, Peer peer, ByteBuffer body) {
+        if (peer.isAwaited) peer.checkLate(clockMs.getAsLong());
+        peer.lateRounds = (peer.lateRounds << 1) & 0xffff;
         peer.silentRounds++;
         if (peer.isAwaited) return;
         peer.isAwaited = true;
-        long sentMs = clockMs.getAsLong();
+        peer.sentMs = clockMs.getAsLong();
         channels.channelTo(node, PeerChannels.Purpose.HEALTH)
                 .send(PeerApi.PROBE, body, TIMEOUT)
                 .thenAccept(result -> {
@@ -75,7 +94,8 @@ final class PeerProbes {
                     if (!(result instanceof RpcResult.Response response)) return;
                     long nowMs = clockMs.getAsLong();
                     peer.silentRounds = 0;
-                    peer.roundTrips.add(nowMs - sentMs, nowMs);
+                    peer.checkLate(nowMs);
+                    peer.roundTrips.add(nowMs - peer.sentMs, nowMs);
                     peer.roundTripMs =
                             Objects.requireNonNull(peer.roundTrips.range(nowMs)).lowMs();
                     observations.onReport(node, HealthReport.decode(response.body()), nowMs);
@@ -83,8 +103,16 @@ final class PeerProbes {
     }
 
     List<Integer> unreachable() {
+        return select(peer -> peer.silentRounds >= UNREACHABLE_AFTER_ROUNDS);
+    }
+
+    List<Integer> erratic() {
+        return select(peer -> Integer.bitCount(peer.lateRounds) >= ERRATIC_AFTER_LATE_ROUNDS);
+    }
+
+    private List<Integer> select(Predicate<Peer> condition) {
         return peers.entrySet().stream()
-                .filter(peer -> peer.getValue().silentRounds >= UNREACHABLE_AFTER_ROUNDS)
+                .filter(peer -> condition.test(peer.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

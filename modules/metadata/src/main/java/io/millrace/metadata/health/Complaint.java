@@ -16,6 +16,7 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
         STALLED_DISK,
         SLOW_DISK,
         FLAPPING,
+        ERRATIC_LINKS,
         UNREACHABLE,
         SLOW_FOLLOWER
     }
@@ -43,6 +44,7 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
             case SLOW_DISK ->
                 "commits wait %s ms for its disk, and %s ms for other disks".formatted(first.waitMs, first.othersMs);
             case FLAPPING -> "the controller has lost it twice within a minute";
+            case ERRATIC_LINKS -> "its links to the other nodes lose or delay packets";
             case UNREACHABLE -> isSubject ? peers + " cannot reach it" : "it cannot reach " + peers;
             case SLOW_FOLLOWER ->
                 isSubject

@@ -3,6 +3,7 @@ package io.millrace.metadata.health;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,6 +17,7 @@ public final class DemotionPlanner {
 
     private final Observations observations;
     private final long confirmationMs;
+    private final ErraticLinks erratic = new ErraticLinks();
     private final Map<Integer, Long> outlierSinceMs = new TreeMap<>();
 
     /// Of the demoted nodes.
@@ -33,8 +35,10 @@ public final class DemotionPlanner {
     public SortedMap<Integer, String> plan(ClusterImage image, int controller, Duration probation, long nowMs) {
         observations.onImage(image, nowMs);
         var reports = observations.reports(nowMs);
-        var complaints = observations.complaints(reports, nowMs);
-        var plan = Outliers.find(image, controller, complaints);
+        var complaints = new ArrayList<>(observations.complaints(reports, nowMs));
+        erratic.update(reports, nowMs);
+        complaints.addAll(erratic.complaints(reports, nowMs));
+        var plan = Outliers.find(image, controller, complaints, erratic);
         outlierSinceMs.keySet().retainAll(plan.keySet());
         plan.keySet().removeIf(id -> nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs) < confirmationMs);
 
@@ -42,6 +46,7 @@ public final class DemotionPlanner {
                 .keySet()
                 .removeIf(id -> image.node(id).filter(Node::isDemoted).isEmpty()
                         || !reports.containsKey(id)
+                        || erratic.pointTo(id)
                         || complaints.stream().anyMatch(complaint -> complaint.involves(id)));
         addNodesOnProbation(plan, image, probation, nowMs);
 
@@ -49,6 +54,11 @@ public final class DemotionPlanner {
         if (image.brokers().stream().noneMatch(node -> node.isActive() && !plan.containsKey(node.id())))
             plan.keySet().removeIf(id -> image.node(id).orElseThrow().roles().isBroker());
         return plan;
+    }
+
+    /// Whether the node seemed to lose packets at the last plan.
+    public boolean isErratic(int node) {
+        return erratic.isConfirmed(node);
     }
 
     /// A probation ends early if a node that is sick now needs its place in the minority.

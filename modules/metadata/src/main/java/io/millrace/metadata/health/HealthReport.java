@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param hasQuorum   whether it is in contact with the metadata quorum
 /// @param disk        the waits of commits for its slowest disk; null without recent commits
 /// @param unreachable the nodes that do not answer its probes
+/// @param erratic     the nodes that often answer its probes late, as over a link that loses packets
 /// @param followers   by node id, the followers of the partitions that it leads and has written lately
 public record HealthReport(
         Phase phase,
@@ -20,6 +21,7 @@ public record HealthReport(
         @Nullable WaitRange disk,
         boolean isDiskStalled,
         List<Integer> unreachable,
+        List<Integer> erratic,
         SortedMap<Integer, Follower> followers) {
 
     /// Encoded by position.
@@ -46,6 +48,7 @@ public record HealthReport(
         out.optional(disk, range -> write(range, out));
         out.flag(isDiskStalled);
         ValueCodecs.ids(unreachable, out);
+        ValueCodecs.ids(erratic, out);
         out.map(followers, node -> out.number(node), follower -> {
             write(follower.commits(), out);
             out.number(follower.roundTripMs());
@@ -61,6 +64,7 @@ public record HealthReport(
                 in.flag(),
                 in.optional(() -> range(in)),
                 in.flag(),
+                ValueCodecs.ids(in),
                 ValueCodecs.ids(in),
                 in.map(in::number, () -> new Follower(range(in), in.longNumber())));
     }

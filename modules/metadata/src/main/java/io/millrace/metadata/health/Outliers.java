@@ -20,12 +20,13 @@ public final class Outliers {
     private Outliers() {}
 
     /// The evidence against each outlier, by node id.
-    static SortedMap<Integer, String> find(ClusterImage image, int controller, List<Complaint> complaints) {
+    static SortedMap<Integer, String> find(
+            ClusterImage image, int controller, List<Complaint> complaints, ErraticLinks erratic) {
         var outliers = new TreeMap<Integer, String>();
         var unexplained = new ArrayList<>(complaints);
         while (!unexplained.isEmpty()) {
             var next = suspects(image, unexplained).stream()
-                    .sorted(byLikelihood(controller).reversed())
+                    .sorted(byLikelihood(controller, erratic).reversed())
                     .map(Suspect::id)
                     .filter(id -> isMinority(image, node -> node.id() == id || outliers.containsKey(node.id())))
                     .findFirst();
@@ -71,9 +72,10 @@ public final class Outliers {
     }
 
     /// Either end of a broken link will do. Then the choice is the demotion that changes the least.
-    private static Comparator<Suspect> byLikelihood(int controller) {
+    private static Comparator<Suspect> byLikelihood(int controller, ErraticLinks erratic) {
         return Comparator.comparing((Suspect suspect) -> suspect.accusers().contains(suspect.id()))
                 .thenComparingInt(suspect -> suspect.peers().size())
+                .thenComparing(suspect -> erratic.pointTo(suspect.id()))
                 .thenComparing(suspect -> suspect.node().isDemoted())
                 .thenComparing(suspect -> !suspect.node().roles().isBroker())
                 .thenComparingInt(suspect -> suspect.accusers().size())

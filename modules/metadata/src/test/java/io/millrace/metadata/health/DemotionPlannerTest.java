@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class DemotionPlannerTest {
     private final Map<Integer, Integer> followerMs = new HashMap<>();
     private final Map<Integer, Integer> roundTripMs = new HashMap<>();
     private final Map<Integer, List<Integer>> unreachable = new HashMap<>();
+    private final Map<Integer, List<Integer>> erratic = new HashMap<>();
     private final Map<Integer, Phase> phases = new HashMap<>();
     private final Set<Integer> silent = new HashSet<>();
     private final Set<Integer> stalled = new HashSet<>();
@@ -83,6 +85,34 @@ class DemotionPlannerTest {
         assertEquals(Set.of(3), pass(1_000).keySet());
         unreachable.remove(2);
         assertEquals(Set.of(3), pass(60_000).keySet());
+    }
+
+    @Test
+    void aNodeThatLosesPacketsIsBlamedAndStaysDemoted() {
+        erratic.putAll(Map.of(2, List.of(1), 3, List.of(1)));
+        assertNobodyIsDemoted();
+        unreachable.put(1, List.of(3));
+        assertEquals(Set.of(1), pass(1_000).keySet());
+        unreachable.clear();
+        assertEquals(Set.of(1), pass(60_000).keySet());
+        erratic.clear();
+        assertEquals(Map.of(), pass(11_000));
+    }
+
+    @Test
+    void lastingPacketLossCountsIfCommitsWait() {
+        erratic.put(1, List.of(2, 3));
+        followerMs.putAll(Map.of(1, 200, 2, 200, 3, 200));
+        assertEquals(Map.of(), pass(5_000));
+        assertEquals(List.of(1), Stream.of(1, 2, 3).filter(planner::isErratic).toList());
+        assertEquals(Map.of(1, "its links to the other nodes lose or delay packets"), pass(1_000));
+    }
+
+    @Test
+    void nobodyIsDemotedIfAllLinksAreErratic() {
+        erratic.putAll(Map.of(1, List.of(2, 3), 2, List.of(3)));
+        followerMs.putAll(Map.of(1, 200, 2, 200, 3, 200));
+        assertNobodyIsDemoted();
     }
 
     @Test
@@ -242,6 +272,7 @@ class DemotionPlannerTest {
                 sample(id, id),
                 stalled.contains(id),
                 unreachable.getOrDefault(id, List.of()),
+                erratic.getOrDefault(id, List.of()),
                 followers);
     }
 

@@ -1,0 +1,65 @@
+package io.millrace.metadata.health;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the node that loses packets, by the links over which probes are often late. Such a node causes other
+/// [Complaint]s only now and then, and about any of its links. Mutable; times are monotonic.
+final class ErraticLinks {
+
+    /// A single interruption makes links erratic for less time than this.
+    private static final long LASTING_MS = 5_000;
+
+    private static final int NONE = -1;
+
+    /// The end of several erratic links, and of more than two thirds of them.
+    private int suspect = NONE;
+
+    private long sinceMs;
+    private boolean isConfirmed;
+
+    /// @param reports by node id
+    void update(Map<Integer, HealthReport> reports, long nowMs) {
+        var links = new HashSet<List<Integer>>();
+        reports.forEach((node, report) ->
+                report.erratic().forEach(peer -> links.add(List.of(Math.min(node, peer), Math.max(node, peer)))));
+        var linkCounts = links.stream()
+                .flatMap(List::stream)
+                .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
+        int next = linkCounts.entrySet().stream()
+                .filter(count -> count.getValue() >= 2 && 3 * count.getValue() > 2L * links.size())
+                .mapToInt(Map.Entry::getKey)
+                .min()
+                .orElse(NONE);
+        if (next != suspect) sinceMs = nowMs;
+        suspect = next;
+        var own = reports.get(suspect);
+        isConfirmed = own != null
+                && own.phase() == HealthReport.Phase.WARM
+                && own.erratic().size() >= 2
+                && reports.size() >= 2;
+    }
+
+    boolean pointTo(int node) {
+        return node == suspect;
+    }
+
+    /// A busy node answers late too. So the suspect's own probes must be late as well, unlike those of a witness.
+    boolean isConfirmed(int node) {
+        return node == suspect && isConfirmed;
+    }
+
+    /// Erratic links count by themselves if they last, and commits suffer.
+    List<Complaint> complaints(Map<Integer, HealthReport> reports, long nowMs) {
+        var own = reports.get(suspect);
+        if (own == null || !isConfirmed || nowMs - sinceMs < LASTING_MS) return List.of();
+        var asFollower = reports.values().stream()
+                .flatMap(leader -> Stream.ofNullable(leader.followers().get(suspect)));
+        boolean delaysCommits = Stream.concat(own.followers().values().stream(), asFollower)
+                .anyMatch(follower -> follower.commits().highMs() >= Complaints.MIN_WAIT_MS);
+        return delaysCommits ? List.of(new Complaint(Complaint.Symptom.ERRATIC_LINKS, suspect, suspect)) : List.of();
+    }
+}
