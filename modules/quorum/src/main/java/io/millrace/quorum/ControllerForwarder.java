@@ -11,7 +11,11 @@ import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -34,6 +38,9 @@ final class ControllerForwarder {
     private static final long RETRY_DELAY_NS = 30_000_000;
     private static final int MAX_PENDING = 4096;
 
+    /// A former controller that can be reached says within this time whether it has decided a command.
+    private static final Duration FORMER_CONTROLLER_TIMEOUT = Duration.ofSeconds(1);
+
     /// Decides commands on this node while it is the controller.
     interface LocalDecider {
 
@@ -54,6 +61,10 @@ final class ControllerForwarder {
     private final ControllerLocator controllerLocator;
     private final PeerChannels peerChannels;
     private final LocalDecider localController;
+
+    /// When the unanswered commands were sent, by node id.
+    private final Map<Integer, Queue<Long>> sendTimesNs = new TreeMap<>();
+
     private int pendingCount;
 
     /// @param localController tried first at each retry, since this node may have become the controller
@@ -99,16 +110,29 @@ final class ControllerForwarder {
             return;
         }
         var request = ByteBuffer.wrap(ControllerCommandCodec.encode(pending.command()));
+        var timesNs = sendTimesNs.computeIfAbsent(node, _ -> new ArrayDeque<>());
+        timesNs.add(clock.monotonicNs());
         peerChannels
                 .channelTo(node, PeerChannels.Purpose.REQUESTS)
                 .send(PeerApi.CONTROLLER_COMMAND, request, RESPONSE_TIMEOUT)
                 .thenAccept(result -> {
+                    timesNs.remove();
                     switch (result) {
                         case RpcResult.Response(var _, var body) ->
                             onResponse(pending, node, QuorumMessages.CommandResponse.decode(body));
                         case RpcResult.Failed(var why, var reason) -> onFailure(pending, node, why, reason);
                     }
                 });
+    }
+
+    /// Gives up the commands that wait in vain for other nodes than the controller. Their outcome is unknown.
+    void abandonOthers(int controller) {
+        new TreeMap<>(sendTimesNs).forEach((node, timesNs) -> {
+            if (node != controller
+                    && !timesNs.isEmpty()
+                    && clock.monotonicNs() - timesNs.element() > FORMER_CONTROLLER_TIMEOUT.toNanos())
+                peerChannels.reset(node, PeerChannels.Purpose.REQUESTS);
+        });
     }
 
     /// An older release closes the connection when it gets a command that it does not know. If the node is not the

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class HeartbeatSender {
     private boolean isReady;
     private BooleanSupplier hasStoreFailed = () -> false;
     private LogDirStatus.State lastSentState = LogDirStatus.State.WRITABLE;
+    private IntConsumer controllerListener = _ -> {};
     private long lastSentNs;
 
     /// The two latest contacts. Read by other threads, so both are replaced together.
@@ -98,6 +100,11 @@ final class HeartbeatSender {
         registration = new Registration(node, incarnation, logDir);
         isReady = false;
         if (isFirst) sendPeriodically();
+    }
+
+    /// @param listener gets the id of the controller whenever it has accepted a heartbeat
+    void setControllerListener(IntConsumer listener) {
+        controllerListener = listener;
     }
 
     void watchStore(BooleanSupplier hasFailed) {
@@ -216,6 +223,7 @@ final class HeartbeatSender {
                                 .toNanos();
                 if (atNs - lastContacts.latest().atNs() > 0)
                     lastContacts = new QuorumContacts(new QuorumContact(atNs, response.index()), lastContacts.latest());
+                controllerListener.accept(response.leader());
                 if (isReady && !sent.isReady()) send();
             }
             case UNKNOWN ->

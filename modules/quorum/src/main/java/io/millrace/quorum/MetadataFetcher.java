@@ -56,6 +56,7 @@ final class MetadataFetcher {
 
     private long lastControllerResponseNs;
 
+    private int awaitedNode = ControllerLocator.UNKNOWN;
     private boolean isClosed;
 
     /// @param quorum                  receives the images; nothing is fetched while it is the controller
@@ -96,10 +97,12 @@ final class MetadataFetcher {
                         needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(), MAX_WAIT_MS)
                 .encode();
         var timeout = longerTimeouts.getOrDefault(node, RESPONSE_TIMEOUT);
+        awaitedNode = node;
         peerChannels
                 .channelTo(node, PeerChannels.Purpose.METADATA)
                 .send(PeerApi.FETCH_METADATA, request, timeout)
                 .thenAccept(result -> {
+                    awaitedNode = ControllerLocator.UNKNOWN;
                     if (isClosed) return;
                     if (result instanceof RpcResult.Failed(var why, var _) && why == RpcResult.FailureKind.TIMED_OUT)
                         longerTimeouts.put(
@@ -111,6 +114,12 @@ final class MetadataFetcher {
                         case RpcResult.Failed(var why, var reason) -> onFailure(node, why, reason);
                     }
                 });
+    }
+
+    /// Ends a fetch that waits for another node than the controller.
+    void abandonOthers(int controller) {
+        if (awaitedNode != ControllerLocator.UNKNOWN && awaitedNode != controller)
+            peerChannels.reset(awaitedNode, PeerChannels.Purpose.METADATA);
     }
 
     void close() {

@@ -64,6 +64,12 @@ final class PeerChannels implements AutoCloseable {
                 _ -> channelFactory.open(node, () -> peerAddresses.addressOf(node), purpose.label, quorumLoop));
     }
 
+    /// Fails the requests on a channel. The next request opens a new channel.
+    synchronized void reset(int node, Purpose purpose) {
+        var channel = channels.remove(new ChannelKey(node, purpose));
+        if (channel != null) channel.close();
+    }
+
     /// Closes the channels to nodes that have left the cluster. That fails their requests, and the callers may ask
     /// for other channels at once.
     ///

@@ -106,6 +106,7 @@ public final class QuorumPeers {
                 quorumLoop, quorum, controllerLocator, peerChannels, this::onControllerImage, processProbe::start);
         this.heartbeatSender = new HeartbeatSender(
                 quorumLoop, clock, metadataCache, controllerLocator, peerChannels, this::onLocalHeartbeat);
+        heartbeatSender.setControllerListener(this::onControllerConfirmed);
         this.health =
                 new HealthMonitor(context, quorum, quorumLoop, peerChannels, heartbeatSender, this::onDemotionPlan);
         this.requestHandler = new QuorumRequestHandler(this, quorum, quorumLoop, clock);
@@ -141,6 +142,12 @@ public final class QuorumPeers {
         hasFoundController = true;
         updateMembers(image);
         localVoter.onControllerImage(image);
+    }
+
+    /// Requests to a former controller that cannot be reached would wait for their timeouts.
+    private void onControllerConfirmed(int controller) {
+        metadataFetcher.abandonOthers(controller);
+        controllerForwarder.abandonOthers(controller);
     }
 
     private void updateMembers(ClusterImage image) {
@@ -318,7 +325,7 @@ public final class QuorumPeers {
     }
 
     private void handOverIfUnfit() {
-        if (livenessMonitor != null && livenessMonitor.mustHandOver()) localVoter.handOver();
+        if (livenessMonitor != null && (livenessMonitor.mustHandOver() || health.isErratic())) localVoter.handOver();
     }
 
     private HeartbeatResponse onLocalHeartbeat(HeartbeatRequest request) {
