@@ -90,6 +90,7 @@ final class ClusterNode {
     private SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
     private NodeRoles roles = NodeRoles.COMBINED;
+    private ClusterLevel maxLevel = ClusterLevel.NEWEST;
     private @Nullable RunningProcess runningProcess;
 
     /// @param first the host of the first node, whose address the other nodes are configured with
@@ -120,6 +121,11 @@ final class ClusterNode {
     /// The roles that its next processes ask for.
     void setRoles(NodeRoles roles) {
         this.roles = roles;
+    }
+
+    /// The highest feature level that its next processes claim to support.
+    void setMaxLevel(ClusterLevel maxLevel) {
+        this.maxLevel = maxLevel;
     }
 
     SimVoterStorage voterStorage() {
@@ -230,8 +236,7 @@ final class ClusterNode {
                             this::newId,
                             limits));
             this.peerAddresses = new PeerAddresses(id(), savedPeerAddresses, text -> savedPeerAddresses = text);
-            var self = new PeerIdentity(
-                    id(), host.simulation().clusterId(), clusterAddress(host), ClusterLevel.NEWEST.number());
+            var self = new PeerIdentity(id(), host.simulation().clusterId(), clusterAddress(host), maxLevel.number());
             this.peerServer = new PeerServer(settings.key(), () -> self, replicationHandler, peerAddresses::update);
             this.channelFactory =
                     new RpcChannelFactory(host.simulation().network().dialerOf(process), settings.key(), () -> self);

@@ -54,7 +54,10 @@ public enum ClusterScenario {
     ROLES,
 
     /// Thirty nodes balance themselves. Most are no voters, and the quorum computes on other threads than its loop.
-    LARGE;
+    LARGE,
+
+    /// One node has a lasting fault of its disk or its links, and writes must go on. There are no other faults.
+    SICKNESS;
 
     /// The name on the command line.
     public String option() {

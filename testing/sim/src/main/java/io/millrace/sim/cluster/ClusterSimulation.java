@@ -1,6 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.DemotionSettings;
 import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ServerSettings;
@@ -45,13 +46,22 @@ public final class ClusterSimulation implements Simulation {
 
     /// The server settings of every node.
     static final Map<String, String> SETTINGS = Map.of(
-            CoordinatorSettings.OFFSETS_PARTITIONS.name(), "3",
-            CoordinatorSettings.OFFSETS_RETENTION_CHECK.name(), "1000",
-            CoordinatorSettings.TRANSACTION_PARTITIONS.name(), "3",
-            CoordinatorSettings.SHARE_PARTITIONS.name(), "3",
-            ServerSettings.CLEANER_BACKOFF.name(), "1000",
-            ServerSettings.CLEANER_KEY_MAP_BYTES.name(), "1048576",
-            ServerSettings.BALANCE.name(), "false");
+            CoordinatorSettings.OFFSETS_PARTITIONS.name(),
+            "3",
+            CoordinatorSettings.OFFSETS_RETENTION_CHECK.name(),
+            "1000",
+            CoordinatorSettings.TRANSACTION_PARTITIONS.name(),
+            "3",
+            CoordinatorSettings.SHARE_PARTITIONS.name(),
+            "3",
+            ServerSettings.CLEANER_BACKOFF.name(),
+            "1000",
+            ServerSettings.CLEANER_KEY_MAP_BYTES.name(),
+            "1048576",
+            DemotionSettings.PROBATION.name(),
+            "500",
+            ServerSettings.BALANCE.name(),
+            "false");
 
     private static final Set<ClusterScenario> HAVE_FIVE_NODES =
             Set.of(ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS, ClusterScenario.ROLES);
@@ -113,8 +123,11 @@ public final class ClusterSimulation implements Simulation {
 
         if (spec != null) serverSettings.putAll(spec.settings());
         serverSettings.putAll(timers.settings());
-        serverSettings.putAll(Timers.dormancy(seed));
-        this.hasRollbacks = !simulation.hasReliableDisks() && random.nextBoolean();
+        // a run in which each write wakes a partition is costly
+        if (scenario != ClusterScenario.SICKNESS || random.nextBoolean()) serverSettings.putAll(Timers.dormancy(seed));
+        if (scenario == ClusterScenario.SICKNESS) serverSettings.putAll(SicknessRun.SETTINGS);
+        this.hasRollbacks =
+                scenario != ClusterScenario.SICKNESS && !simulation.hasReliableDisks() && random.nextBoolean();
         if (hasRollbacks) serverSettings.putAll(DiskRollbacks.SETTINGS);
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
         this.tiering = spec == null ? null : new TieringRun(spec, simulation, layers, size, random.split());
@@ -131,7 +144,8 @@ public final class ClusterSimulation implements Simulation {
             if (first == null) first = host;
             nodes.add(new ClusterNode(host, first, settings, random.split()));
         }
-        if (scenario == ClusterScenario.ROLES) drawRoles();
+        if (scenario == ClusterScenario.ROLES
+                || (scenario == ClusterScenario.SICKNESS && size == 5 && random.nextBoolean())) drawRoles();
         this.invariantChecker = new InvariantChecker(nodes);
         simulation.setObserver(invariantChecker);
         this.nemesis = new Nemesis(
@@ -142,7 +156,9 @@ public final class ClusterSimulation implements Simulation {
     }
 
     private int drawSize() {
+
         if (scenario == ClusterScenario.LARGE) return LARGE_SIZE;
+        if (scenario == ClusterScenario.SICKNESS) return random.nextInt(3) == 0 ? 5 : 3;
         return random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
     }
 
@@ -158,6 +174,15 @@ public final class ClusterSimulation implements Simulation {
     }
 
     private void runPhases() {
+        if (scenario == ClusterScenario.SICKNESS) {
+            var sickness = new SicknessRun(simulation, nodes, invariantChecker, random.split());
+            recover(sickness.run(startNodes()));
+        } else {
+            recover(runFaults(startNodes()));
+        }
+    }
+
+    private WorkloadContext startNodes() {
         if (tiering != null) tiering.start(nodes, invariantChecker);
         boolean isGrowing = scenario == ClusterScenario.GROWTH;
         // the nemesis starts the other nodes, as it restarts those that it has stopped
@@ -170,8 +195,11 @@ public final class ClusterSimulation implements Simulation {
                 () -> firstNodes.stream().allMatch(ClusterSimulation::isReady));
         int brokers =
                 (int) nodes.stream().filter(node -> node.roles().isBroker()).count();
-        var context = new WorkloadContext(
+        return new WorkloadContext(
                 simulation, random.split(), brokers, isBalanced(), new NodeLeaderships(nodes), this::newClient);
+    }
+
+    private List<Workload> runFaults(WorkloadContext context) {
         var workloads = drawWorkloads(context);
         workloads.forEach(Workload::start);
         if (hasRollbacks) new DiskRollbacks(nodes, invariantChecker, random.split()).start();
@@ -182,6 +210,10 @@ public final class ClusterSimulation implements Simulation {
         if (random.nextBoolean())
             nodes.forEach(node -> new FileFaults(node, invariantChecker, random.split(), faultPhaseMs).start());
         runFor(faultPhaseMs);
+        return workloads;
+    }
+
+    private void recover(List<Workload> workloads) {
         nemesis.healAll();
         boolean isStoreDown = tiering != null && tiering.mayStayDown();
         long recoveredByMs = simulation.eventQueue().elapsedMs() + RECOVERY_TIMEOUT_MS;

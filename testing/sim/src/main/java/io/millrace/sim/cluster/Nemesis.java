@@ -25,12 +25,15 @@ final class Nemesis {
         PARTITION_ONE_WAY(30),
         PARTITION_PAIR(30),
         PARTITION_CONNECTED(90),
+        BLOCK_PORT(20),
+        LOSE_PACKETS(20),
         HEAL_NETWORK(150),
         BREAK_CONNECTION(120),
         SLOW(30),
         JUMP_CLOCK(20),
         ALL_LOSE_POWER(5),
         FILL_DISK(20),
+        SLOW_DISK(20),
         HANG_DISK(20),
         FAIL_DISK(20),
         LOSE_DISK(40),
@@ -50,6 +53,8 @@ final class Nemesis {
     /// The maximum time until somebody repairs a failed disk and restarts the node.
     private static final int MAX_REPAIR_MS = 20_000;
     private static final int MAX_SLOWDOWN = 30;
+    private static final int MAX_SYNC_DELAY_MS = 1_000;
+    private static final int MAX_LOSS_PERCENT = 40;
 
     /// Brokers refuse records whose timestamp is more than an hour ahead of their clock.
     private static final long MAX_CLOCK_JUMP_MS = TimeUnit.MINUTES.toMillis(25);
@@ -159,6 +164,12 @@ final class Nemesis {
                 simulation.network().cut(other.id(), number);
             }
             case PARTITION_CONNECTED -> simulation.network().cutConnectedHosts();
+            case BLOCK_PORT -> {
+                simulation.trace(() -> "no node can connect to " + host);
+                nodes.forEach(peer -> simulation.network().block(peer.id(), number));
+            }
+            case LOSE_PACKETS -> losePackets(host);
+            case SLOW_DISK -> slowDownDisk(host);
             case HEAL_NETWORK -> simulation.network().heal();
             case BREAK_CONNECTION -> simulation.network().breakConnection();
             case SLOW -> {
@@ -186,6 +197,19 @@ final class Nemesis {
             }
             case SWAP_DISKS -> swapDisks(node, other);
         }
+    }
+
+    private void losePackets(Host host) {
+        int percent = 1 + random.nextInt(MAX_LOSS_PERCENT);
+        simulation.trace(() -> "%s loses %d%% of its packets".formatted(host, percent));
+        for (var peer : nodes) if (peer.host() != host) simulation.network().setLoss(host.number(), peer.id(), percent);
+    }
+
+    private void slowDownDisk(Host host) {
+        int delayMs = 1 + random.nextInt(MAX_SYNC_DELAY_MS);
+        simulation.trace(() -> "each sync of %s takes %d ms".formatted(host, delayMs));
+        host.speed().setSyncDelayMs(delayMs);
+        schedule(1 + random.nextInt(MAX_DISK_HANGING_MS), () -> host.speed().setSyncDelayMs(0));
     }
 
     /// The process dies, and crashes again during its restart.
@@ -230,6 +254,7 @@ final class Nemesis {
         simulation.network().heal();
         for (var node : nodes) {
             node.host().speed().setSlowdown(1);
+            node.host().speed().setSyncDelayMs(0);
             node.host().removeSpaceLimit();
             node.host().setDiskHanging(false);
             repair(node.host());

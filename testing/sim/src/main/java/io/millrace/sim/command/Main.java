@@ -40,7 +40,7 @@ public final class Main {
                          only controllers (roles), disks of nodes fail and are
                          replaced (disks), clients also write delayed records (delays), share groups process
                          the records (shares), naive workers process a queue with many features at once (queues),
-                         thirty nodes balance themselves (large),
+                         thirty nodes balance themselves (large), one node is slow or hard to reach (sickness),
                          a streams group with standby and warm-up tasks processes the records (streams),
                          clusters come back from their object store after disasters (restores),
                          tombstones, producers, offsets and tokens expire within seconds (expiry), all topics are

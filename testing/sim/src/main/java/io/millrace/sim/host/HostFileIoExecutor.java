@@ -17,10 +17,28 @@ import org.jspecify.annotations.Nullable;
 /// each task comes from [HostSpeed].
 public final class HostFileIoExecutor implements FileIoExecutor {
 
+    /// What the tasks of a thread wait for.
+    private enum DiskUse {
+        NONE,
+        PAGE_CACHE,
+        SYNC
+    }
+
     /// A thread that runs its tasks in order.
     private final class FileThread {
         private final Queue<Runnable> taskQueue = new ArrayDeque<>();
+        private final DiskUse diskUse;
         private boolean isBusy;
+
+        FileThread(DiskUse diskUse) {
+            this.diskUse = diskUse;
+        }
+
+        private boolean canRun() {
+            return !taskQueue.isEmpty()
+                    && process.isRunning()
+                    && (diskUse == DiskUse.NONE || !process.host().isDiskHanging());
+        }
 
         void add(Runnable work) {
             if (isClosed) throw new RejectedExecutionException("the file threads have ended");
@@ -29,17 +47,13 @@ public final class HostFileIoExecutor implements FileIoExecutor {
         }
 
         void scheduleNext() {
-            if (isBusy
-                    || taskQueue.isEmpty()
-                    || !process.isRunning()
-                    || process.host().isDiskHanging()) return;
+            if (isBusy || !canRun()) return;
             isBusy = true;
-            process.eventQueue().schedule(process.speed().diskTaskNs(), () -> {
+            long delayNs = diskUse == DiskUse.SYNC ? process.speed().syncDelayNs() : 0;
+            process.eventQueue().schedule(process.speed().diskTaskNs() + delayNs, () -> {
                 isBusy = false;
                 // closed, paused or hanging in the meantime
-                if (taskQueue.isEmpty()
-                        || !process.isRunning()
-                        || process.host().isDiskHanging()) return;
+                if (!canRun()) return;
                 runTask(taskQueue.remove());
                 scheduleNext();
             });
@@ -80,16 +94,17 @@ public final class HostFileIoExecutor implements FileIoExecutor {
     private static final int POOL_SIZE = 3;
 
     private final HostProcess process;
-    private final FileThread commitThread = new FileThread();
-    private final FileThread syncThread = new FileThread();
-    private final FileThread kernelThread = new FileThread();
+    private final FileThread commitThread = new FileThread(DiskUse.SYNC);
+    private final FileThread syncThread = new FileThread(DiskUse.SYNC);
+    private final FileThread kernelThread = new FileThread(DiskUse.SYNC);
+    private final FileThread voterThread = new FileThread(DiskUse.NONE);
     private final FileThread[] pool = new FileThread[POOL_SIZE];
     private int submittedCount;
     private boolean isClosed;
 
     HostFileIoExecutor(HostProcess process) {
         this.process = process;
-        for (int i = 0; i < POOL_SIZE; i++) pool[i] = new FileThread();
+        for (int i = 0; i < POOL_SIZE; i++) pool[i] = new FileThread(DiskUse.PAGE_CACHE);
     }
 
     private void runTask(Runnable work) {
@@ -111,7 +126,13 @@ public final class HostFileIoExecutor implements FileIoExecutor {
         commitThread.scheduleNext();
         syncThread.scheduleNext();
         kernelThread.scheduleNext();
+        voterThread.scheduleNext();
         for (var thread : pool) thread.scheduleNext();
+    }
+
+    /// A voter has a thread of its own, so it can hand its leadership over while the disk hangs.
+    void runOnVoterThread(Runnable work) {
+        voterThread.add(work);
     }
 
     @Override
@@ -161,6 +182,7 @@ public final class HostFileIoExecutor implements FileIoExecutor {
     /// Runs all submitted tasks within this call, during which no other event happens.
     @Override
     public void close() {
+        voterThread.runAll();
         for (var thread : pool) thread.runAll();
         kernelThread.runAll();
         commitThread.runAll();

@@ -30,6 +30,11 @@ public final class HostNetwork {
     /// The maximum time between closing the connections of a killed process and closing its listening sockets.
     private static final int MAX_SOCKET_CLOSE_MS = 100;
 
+    /// TCP sends a lost packet again after this time, and doubles the time with each further loss.
+    private static final long RETRANSMISSION_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final int MAX_RETRANSMISSIONS = 5;
+
     /// A listening socket.
     ///
     /// @param listener the listener name of its connections
@@ -43,6 +48,9 @@ public final class HostNetwork {
     private final Map<InetSocketAddress, ServerSocket> serverSockets = new HashMap<>();
     private final Set<SimConnection> connections = new LinkedHashSet<>();
     private final Set<Direction> cutDirections = new HashSet<>();
+    private final Set<Direction> blockedDirections = new HashSet<>();
+    private final Map<Direction, Integer> lossPercents = new HashMap<>();
+    private final Map<Direction, Long> distancesNs = new HashMap<>();
     private long connectionCount;
 
     HostNetwork(SimulationContext simulation, RandomGenerator random) {
@@ -79,7 +87,9 @@ public final class HostNetwork {
         int toSite = address.getAddress().getAddress()[2];
         int fromHost = from.host().number();
         var wideArea = simulation.wideArea();
-        simulation.eventQueue().schedule(latencyNs(), () -> {
+        boolean isLocal = toSite == simulation.site();
+        simulation.eventQueue().schedule(latencyNs() + (isLocal ? extraRoundTripNs(fromHost, toHost) : 0), () -> {
+            if (isLocal && isBlocked(fromHost, toHost)) return;
             // the operating system accepts connections even if the process is paused
             if (toSite >= wideArea.sites().size()
                     || wideArea.isCut(simulation.site(), fromHost, toSite, toHost)
@@ -126,6 +136,20 @@ public final class HostNetwork {
         return random.nextInt(PACKETS_PER_DELAY) > 0 ? usual : TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(250));
     }
 
+    /// Draws the further delay of a packet on a link that is long or lossy.
+    long extraDelayNs(int from, int to) {
+        var direction = new Direction(from, to);
+        long delayNs = distancesNs.getOrDefault(direction, 0L);
+        int lossPercent = lossPercents.getOrDefault(direction, 0);
+        for (int i = 0; lossPercent > 0 && i < MAX_RETRANSMISSIONS && random.nextInt(100) < lossPercent; i++)
+            delayNs += RETRANSMISSION_NS << i;
+        return delayNs;
+    }
+
+    long extraRoundTripNs(int one, int other) {
+        return extraDelayNs(one, other) + extraDelayNs(other, one);
+    }
+
     RandomGenerator random() {
         return random;
     }
@@ -134,9 +158,29 @@ public final class HostNetwork {
         return from != to && cutDirections.contains(new Direction(from, to));
     }
 
-    /// Whether two hosts can communicate in both directions.
+    boolean isBlocked(int client, int server) {
+        return client != server && blockedDirections.contains(new Direction(client, server));
+    }
+
+    /// Whether `one` gets responses to its requests to `other`.
     boolean areConnected(int one, int other) {
-        return !isCut(one, other) && !isCut(other, one);
+        return !isCut(one, other) && !isCut(other, one) && !isBlocked(one, other);
+    }
+
+    /// Drops the packets of all connections that `client` opens to `server`, like a firewall in front of a port. The
+    /// connections that `server` opens still work.
+    public void block(int client, int server) {
+        blockedDirections.add(new Direction(client, server));
+    }
+
+    /// Loses a part of the packets in one direction.
+    public void setLoss(int from, int to, int percent) {
+        lossPercents.put(new Direction(from, to), percent);
+    }
+
+    /// Delays all packets in one direction.
+    public void setDelay(int from, int to, Duration delay) {
+        distancesNs.put(new Direction(from, to), delay.toNanos());
     }
 
     /// Starts a network partition in one direction.
@@ -144,9 +188,12 @@ public final class HostNetwork {
         cutDirections.add(new Direction(from, to));
     }
 
-    /// Ends all network partitions, and delivers the frames that were held back.
+    /// Ends all faults of the network, and delivers the frames that were held back.
     public void heal() {
-        if (cutDirections.isEmpty()) return;
+        lossPercents.clear();
+        distancesNs.clear();
+        if (cutDirections.isEmpty() && blockedDirections.isEmpty()) return;
+        blockedDirections.clear();
         cutDirections.clear();
         deliverHeldBackFrames();
     }

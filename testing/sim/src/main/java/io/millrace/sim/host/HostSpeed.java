@@ -12,6 +12,7 @@ public final class HostSpeed {
     private final SimulationContext simulation;
     private final RandomGenerator random;
     private int slowdown = 1;
+    private long syncDelayNs;
 
     HostSpeed(SimulationContext simulation, RandomGenerator random) {
         this.simulation = simulation;
@@ -21,6 +22,15 @@ public final class HostSpeed {
     /// Makes everything take `factor` times as long.
     public void setSlowdown(int factor) {
         this.slowdown = factor;
+    }
+
+    /// Makes each sync take this much longer, as on a throttled volume.
+    public void setSyncDelayMs(int ms) {
+        syncDelayNs = TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+
+    long syncDelayNs() {
+        return syncDelayNs;
     }
 
     boolean isSlow() {

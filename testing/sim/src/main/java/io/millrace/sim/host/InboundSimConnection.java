@@ -118,6 +118,11 @@ final class InboundSimConnection implements Connection, SimConnection.End {
     }
 
     @Override
+    public void sendElsewhere(String why) {
+        loop.atIterationEnd(() -> closeAfterResponses(why));
+    }
+
+    @Override
     public void close(String why) {
         execute(() -> {
             if (isClosed) return;

@@ -48,7 +48,7 @@ final class SimConnection {
 
         void send(Runnable arrival) {
             long distanceNs = siteOf(from) == siteOf(to)
-                    ? 0
+                    ? network.extraDelayNs(from.host().number(), to.host().number())
                     : network.simulation().wideArea().delayNs();
             lastArrivalNs = Math.max(
                     lastArrivalNs + 1, network.simulation().eventQueue().nowNs() + network.latencyNs() + distanceNs);
@@ -68,6 +68,9 @@ final class SimConnection {
         }
 
         private boolean isCut() {
+            if (siteOf(from) == siteOf(to)
+                    && network.isBlocked(
+                            toServer.from.host().number(), toServer.to.host().number())) return true;
             return network.simulation()
                     .wideArea()
                     .isCut(

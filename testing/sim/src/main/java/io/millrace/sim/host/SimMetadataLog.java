@@ -99,6 +99,10 @@ final class SimMetadataLog implements MetadataLog {
         return process.speed().diskTaskNs();
     }
 
+    Host host() {
+        return process.host();
+    }
+
     /// The current term as leader, as far as this voter knows; null if it is not the leader.
     @Nullable
     LeaderTerm leaderTerm() {

@@ -77,6 +77,11 @@ public final class SimRaft {
         term = snapshot.term;
     }
 
+    /// Whether the node has won the latest election.
+    public boolean isLatestLeader(int node) {
+        return latestLeader != null && latestLeader.log().node() == node;
+    }
+
     /// The committed entry at `index`, from 1.
     RaftEntry entry(long index) {
         return committed.get((int) index - 1);
@@ -136,9 +141,22 @@ public final class SimRaft {
             simulation
                     .eventQueue()
                     .schedule(
-                            simulation.network().latencyNs() + leader.log().writeNs(),
+                            simulation.network().latencyNs() + leader.log().writeNs() + extraCommitNs(leader.log()),
                             () -> commitEntries(leader, sentNs));
         });
+    }
+
+    /// What slow disks and links add to a commit. It waits for the disk of the leader, and for the quickest majority.
+    private long extraCommitNs(SimMetadataLog leader) {
+        long majorityNs = openLogs.values().stream()
+                .filter(log -> voters.contains(log.node()))
+                .mapToLong(log -> log.host().speed().syncDelayNs()
+                        + simulation.network().extraRoundTripNs(leader.node(), log.node()))
+                .sorted()
+                .skip(voters.size() / 2)
+                .findFirst()
+                .orElse(0);
+        return Math.max(majorityNs, leader.host().speed().syncDelayNs());
     }
 
     private boolean canSendTo(LeaderTerm leader, int node) {
@@ -147,12 +165,13 @@ public final class SimRaft {
         return node != self
                 && target != null
                 && target.isRunning()
-                && !simulation.network().isCut(self, node);
+                && !simulation.network().isCut(self, node)
+                && !simulation.network().isBlocked(self, node);
     }
 
     /// Commits the leader's entries, as long as a majority follows it.
     private void commitEntries(LeaderTerm leader, long sentNs) {
-        if (leader != latestLeader || leader.hasEnded()) return;
+        if (leader != latestLeader || leader.hasEnded() || leader.log().host().isDiskHanging()) return;
         for (var next = leader.firstUncommitted(); next != null; next = leader.firstUncommitted()) {
             if (!hasMajority(leader, voters) || !(next.isData() || hasMajority(leader, next.voters()))) break;
             commit(next);
@@ -213,7 +232,7 @@ public final class SimRaft {
         int self = leader.log().node();
         long sentNs = simulation.eventQueue().nowNs();
         for (int node : leader.log().storage().voters()) {
-            if (node == self) continue;
+            if (node == self || simulation.network().isBlocked(self, node)) continue;
             send(self, node, () -> {
                 var receiver = openLogs.get(node);
                 if (receiver == null) return;
@@ -234,7 +253,8 @@ public final class SimRaft {
     }
 
     private void send(int from, int to, Runnable message) {
-        simulation.eventQueue().schedule(simulation.network().latencyNs(), () -> {
+        long delayNs = simulation.network().latencyNs() + simulation.network().extraDelayNs(from, to);
+        simulation.eventQueue().schedule(delayNs, () -> {
             if (!simulation.network().isCut(from, to)) message.run();
         });
     }

@@ -135,7 +135,7 @@ public final class SimVoterStorage {
 
             @Override
             public void execute(Runnable work) {
-                process.fileIoExecutor().run(work);
+                process.fileIoExecutor().runOnVoterThread(work);
             }
 
             @Override

@@ -59,6 +59,11 @@ final class IdempotentWriter implements PartitionProducer.Callback {
         if (producer.unacknowledged() < MAX_UNACKNOWLEDGED) producer.send(writer.randomBatchSize());
     }
 
+    /// After the start.
+    PartitionProducer producerOf(int partition) {
+        return producers.get(partition);
+    }
+
     /// Whether it has started, and all batches are acknowledged.
     boolean isDone() {
         return !producers.isEmpty() && producers.stream().allMatch(producer -> producer.unacknowledged() == 0);

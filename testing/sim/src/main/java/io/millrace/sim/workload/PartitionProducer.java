@@ -74,6 +74,7 @@ final class PartitionProducer {
     private final List<Batch> unacknowledged = new ArrayList<>();
     private int nextSequence;
     private int batchCount;
+    private int timeoutMs = RESPONSE_TIMEOUT_MS;
     private boolean isWaiting;
     private boolean isClosed;
     private String lastResponse = "nothing";
@@ -112,6 +113,10 @@ final class PartitionProducer {
         return unacknowledged.size();
     }
 
+    void setTimeoutMs(int timeoutMs) {
+        this.timeoutMs = timeoutMs;
+    }
+
     int nextSequence() {
         return nextSequence;
     }
@@ -143,7 +148,7 @@ final class PartitionProducer {
                 if (isEarlierUnanswered && batch.wasSent) break;
                 batch.wasSent = true;
                 batch.isInFlight = true;
-                client.<ProduceResponseData>send(leader, request(batch), identity.produceVersion(), RESPONSE_TIMEOUT_MS)
+                client.<ProduceResponseData>send(leader, request(batch), identity.produceVersion(), timeoutMs)
                         .thenAccept(result -> onResponse(
                                 batch,
                                 result.map(response ->
@@ -164,7 +169,7 @@ final class PartitionProducer {
         var request = new ProduceRequestData()
                 .setTransactionalId(identity.transactionalId())
                 .setAcks((short) -1)
-                .setTimeoutMs(RESPONSE_TIMEOUT_MS);
+                .setTimeoutMs(timeoutMs);
         request.topicData().add(data);
         return request;
     }

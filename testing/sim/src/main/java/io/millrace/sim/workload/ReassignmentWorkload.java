@@ -42,6 +42,7 @@ final class ReassignmentWorkload implements Workload {
 
     private final SimKafkaClient client;
     private final int maxPauseMs;
+    private final int minReplicas;
 
     /// The replicas that partitions are to have at the end.
     private final Map<PartitionId, List<Integer>> targets = new LinkedHashMap<>();
@@ -56,7 +57,9 @@ final class ReassignmentWorkload implements Workload {
     private boolean isRequestPending;
     private boolean areAllInPlace;
 
-    ReassignmentWorkload(WorkloadContext context) {
+    /// @param mustSurviveLoss whether each partition keeps so many replicas that it can do without one
+    ReassignmentWorkload(WorkloadContext context, boolean mustSurviveLoss) {
+        this.minReplicas = mustSurviveLoss ? MIN_REPLICAS_IF_DISKS_ARE_LOST : 1;
         this.client = context.newClient();
         this.maxPauseMs = 100 + client.random().nextInt(5_000);
     }
@@ -128,8 +131,7 @@ final class ReassignmentWorkload implements Workload {
     private List<Integer> randomReplicas() {
         var nodes = new ArrayList<Integer>();
         for (int id = 1; id <= client.nodes().size(); id++) nodes.add(id);
-        int min = client.simulation().hasReliableDisks() ? 1 : MIN_REPLICAS_IF_DISKS_ARE_LOST;
-        int count = min + client.random().nextInt(MAX_REPLICAS - min + 1);
+        int count = minReplicas + client.random().nextInt(MAX_REPLICAS - minReplicas + 1);
         while (nodes.size() > count) nodes.remove(/* index */ client.random().nextInt(nodes.size()));
         if (client.random().nextBoolean()) nodes.add(nodes.removeFirst());
         return List.copyOf(nodes);

@@ -2,6 +2,7 @@ package io.millrace.sim.workload;
 
 import io.millrace.sim.workload.TopicWorkload.WorkloadFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -129,9 +130,42 @@ public final class Workloads {
         return new ArrayList<>(List.of(new ExpiryWorkload(context, timers)));
     }
 
+    /// Draws the workloads of a run with a sick node: timed writes, and at most one other kind of client.
+    public static List<Workload> drawWithTimedWrites(WorkloadContext context, WriteDeadlines deadlines) {
+        var random = context.random();
+        var workloads = new ArrayList<Workload>();
+        if (context.nodes() > 3 && random.nextBoolean()) workloads.add(new ReassignmentWorkload(context, true));
+        workloads.add(TimedWrites.ofNewTopic(context, deadlines));
+        switch (random.nextInt(16)) {
+            case 0, 1 ->
+                workloads.add(topicWorkload(
+                        context,
+                        "accounts",
+                        oneOfEach(BankWorkload::new, OpenTransactionsWorkload::new, ConsumeWorkload::new)));
+            case 2 ->
+                workloads.add(topicWorkload(
+                        context,
+                        "events",
+                        oneOfEach(
+                                ProduceWorkload::new,
+                                random.nextBoolean() ? ConsumerGroupWorkload::classic : ConsumerGroupWorkload::consumer,
+                                ConsumeWorkload::new)));
+            case 3 -> workloads.add(shareTopicWorkload(context, "shared", oneOfEach(ProduceWorkload::new)));
+            case 4 -> workloads.add(delayedRecords(context));
+            default -> {}
+        }
+        return workloads;
+    }
+
+    private static List<WorkloadType> oneOfEach(WorkloadFactory... factories) {
+        return Arrays.stream(factories)
+                .map(factory -> new WorkloadType(1, 1, factory))
+                .toList();
+    }
+
     /// Moves partitions of all topics between nodes.
     public static Workload reassignments(WorkloadContext context) {
-        return new ReassignmentWorkload(context);
+        return new ReassignmentWorkload(context, !context.simulation().hasReliableDisks());
     }
 
     /// Cordons, drains, replaces and removes nodes.

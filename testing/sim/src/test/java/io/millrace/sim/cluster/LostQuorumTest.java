@@ -93,7 +93,9 @@ class LostQuorumTest {
         nodes.forEach(ClusterNode::start);
         until(() -> nodes.stream().allMatch(node -> {
             var process = node.runningProcess();
-            return process != null && process.isReady();
+            return process != null
+                    && process.isReady()
+                    && process.image().properties().voters().size() == 3;
         }));
     }
 

@@ -32,6 +32,7 @@ class MutationTargetsTest {
                         RemovalMutationTest.mutations(),
                         RestoreMutationTest.mutations(),
                         ShareGroupMutationTest.mutations(),
+                        SicknessMutationTest.mutations(),
                         StreamsGroupScenarioTest.mutations(),
                         TieringMutationTest.mutations())
                 .flatMap(List::stream);

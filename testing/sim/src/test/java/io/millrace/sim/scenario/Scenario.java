@@ -110,6 +110,12 @@ enum Scenario {
             new ClusterSimulation(ClusterScenario.TIERING, seed, trace).run();
         }
     },
+    SICKNESS {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ClusterSimulation(ClusterScenario.SICKNESS, seed, trace).run();
+        }
+    },
     RESTORES {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
