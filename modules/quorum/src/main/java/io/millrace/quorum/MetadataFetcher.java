@@ -116,7 +116,7 @@ final class MetadataFetcher {
                 });
     }
 
-    /// Ends a fetch that waits for another node than the controller.
+    /// Ends a fetch that waits for another node than the controller. That node may be unreachable.
     void abandonOthers(int controller) {
         if (awaitedNode != ControllerLocator.UNKNOWN && awaitedNode != controller)
             peerChannels.reset(awaitedNode, PeerChannels.Purpose.METADATA);

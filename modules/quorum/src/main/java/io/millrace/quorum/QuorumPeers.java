@@ -106,7 +106,10 @@ public final class QuorumPeers {
                 quorumLoop, quorum, controllerLocator, peerChannels, this::onControllerImage, processProbe::start);
         this.heartbeatSender = new HeartbeatSender(
                 quorumLoop, clock, metadataCache, controllerLocator, peerChannels, this::onLocalHeartbeat);
-        heartbeatSender.setControllerListener(this::onControllerConfirmed);
+        heartbeatSender.setControllerListener(controller -> {
+            metadataFetcher.abandonOthers(controller);
+            controllerForwarder.abandonOthers(controller);
+        });
         this.health =
                 new HealthMonitor(context, quorum, quorumLoop, peerChannels, heartbeatSender, this::onDemotionPlan);
         this.requestHandler = new QuorumRequestHandler(this, quorum, quorumLoop, clock);
@@ -142,12 +145,6 @@ public final class QuorumPeers {
         hasFoundController = true;
         updateMembers(image);
         localVoter.onControllerImage(image);
-    }
-
-    /// Requests to a former controller that cannot be reached would wait for their timeouts.
-    private void onControllerConfirmed(int controller) {
-        metadataFetcher.abandonOthers(controller);
-        controllerForwarder.abandonOthers(controller);
     }
 
     private void updateMembers(ClusterImage image) {
