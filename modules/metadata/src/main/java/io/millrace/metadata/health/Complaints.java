@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// wait for most other nodes.
 final class Complaints {
 
-    static final long MIN_WAIT_MS = 150;
+    private static final long MIN_WAIT_MS = 150;
     private static final long MIN_COLD_WAIT_MS = 1_000;
     private static final int MIN_RATIO = 4;
 

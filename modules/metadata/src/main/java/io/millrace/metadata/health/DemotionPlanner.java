@@ -37,7 +37,7 @@ public final class DemotionPlanner {
         var reports = observations.reports(nowMs);
         var complaints = new ArrayList<>(observations.complaints(reports, nowMs));
         erratic.update(reports, nowMs);
-        complaints.addAll(erratic.complaints(reports, nowMs));
+        complaints.addAll(erratic.complaints(nowMs));
         var plan = Outliers.find(image, controller, complaints, erratic);
         outlierSinceMs.keySet().retainAll(plan.keySet());
         plan.keySet().removeIf(id -> nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs) < confirmationMs);

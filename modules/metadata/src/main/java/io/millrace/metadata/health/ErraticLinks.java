@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Finds the node that loses packets, by the links over which probes are often late. Such a node causes other
 /// [Complaint]s only now and then, and about any of its links. Mutable; times are monotonic.
@@ -52,14 +51,10 @@ final class ErraticLinks {
         return node == suspect && isConfirmed;
     }
 
-    /// Erratic links count by themselves if they last, and commits suffer.
-    List<Complaint> complaints(Map<Integer, HealthReport> reports, long nowMs) {
-        var own = reports.get(suspect);
-        if (own == null || !isConfirmed || nowMs - sinceMs < LASTING_MS) return List.of();
-        var asFollower = reports.values().stream()
-                .flatMap(leader -> Stream.ofNullable(leader.followers().get(suspect)));
-        boolean delaysCommits = Stream.concat(own.followers().values().stream(), asFollower)
-                .anyMatch(follower -> follower.commits().highMs() >= Complaints.MIN_WAIT_MS);
-        return delaysCommits ? List.of(new Complaint(Complaint.Symptom.ERRATIC_LINKS, suspect, suspect)) : List.of();
+    /// Erratic links count by themselves if they last.
+    List<Complaint> complaints(long nowMs) {
+        return isConfirmed && nowMs - sinceMs >= LASTING_MS
+                ? List.of(new Complaint(Complaint.Symptom.ERRATIC_LINKS, suspect, suspect))
+                : List.of();
     }
 }

@@ -100,9 +100,8 @@ class DemotionPlannerTest {
     }
 
     @Test
-    void lastingPacketLossCountsIfCommitsWait() {
+    void lastingPacketLossCountsByItself() {
         erratic.put(1, List.of(2, 3));
-        followerMs.putAll(Map.of(1, 200, 2, 200, 3, 200));
         assertEquals(Map.of(), pass(5_000));
         assertEquals(List.of(1), Stream.of(1, 2, 3).filter(planner::isErratic).toList());
         assertEquals(Map.of(1, "its links to the other nodes lose or delay packets"), pass(1_000));
