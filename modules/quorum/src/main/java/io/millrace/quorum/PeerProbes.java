@@ -15,8 +15,6 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-/// Probes other nodes in rounds, and tracks which of them answer. Silence is counted in rounds, so a pause of this
-/// process counts against nobody. Runs on the quorum loop.
 
 /// Probes other nodes in rounds, and tracks which of them answer. Silence is counted in rounds, so a pause of this
 /// process counts against nobody. Runs on the quorum loop.
