@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +51,8 @@ public final class HealthMonitor {
     private boolean isClosed;
 
     /// Read by the event loops that answer probes.
-    private volatile HealthReport report =
-            new HealthReport(HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), List.of(), new TreeMap<>());
+    private volatile HealthReport report = new HealthReport(
+            HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), List.of(), List.of(), new TreeMap<>());
 
     /// Read by all event loops, and by the threads of health checks.
     private volatile boolean isCutOff;
@@ -95,11 +96,12 @@ public final class HealthMonitor {
                 heartbeats.isDiskStalled(),
                 probes.unreachable(),
                 probes.erratic(),
+                observations.strandedNodes(context.nodeId(), quorum.peers().controllerId(), nowMs),
                 waits.followers(probes, nowMs));
         observations.onReport(context.nodeId(), report, nowMs);
         probes.sendRound(
                 isEnabled ? peersToProbe(image) : new TreeSet<>(),
-                node -> !report.hasQuorum() || image.properties().voters().contains(node),
+                node -> excludedMs > 0 || image.properties().voters().contains(node),
                 report);
         updateCutOff(isEnabled && !report.hasQuorum() && mayOthersGoOn(image, nowMs));
         planListener.accept(
@@ -122,10 +124,14 @@ public final class HealthMonitor {
         return peers;
     }
 
-    /// Whether another broker may have a quorum. If none can, clients have nowhere better to go.
+    /// Whether another broker may have a quorum. If none can, clients have nowhere better to go. A silent node
+    /// that was fenced before is taken for stopped: a machine that is switched off refuses no connections.
     private boolean mayOthersGoOn(ClusterImage image, long nowMs) {
-        Predicate<Integer> mayHaveQuorum = node ->
-                observations.report(node, nowMs).map(HealthReport::hasQuorum).orElse(!probes.hasStopped(node));
+        Predicate<Integer> mayHaveQuorum = node -> observations
+                .report(node, nowMs)
+                .map(HealthReport::hasQuorum)
+                .orElse(!probes.hasStopped(node)
+                        && image.node(node).filter(Node::isFenced).isEmpty());
         var voters = image.properties().voters();
         return voters.stream().filter(mayHaveQuorum).count() > voters.size() / 2
                 && image.brokers().stream().map(Node::id).anyMatch(mayHaveQuorum);
@@ -147,9 +153,20 @@ public final class HealthMonitor {
         return isCutOff;
     }
 
+    /// Whether a request to `node` waits in vain, and the cluster has acted on that, so that a retry may go elsewhere.
+    public boolean isOutOfReach(int node) {
+        var image = quorum.image();
+        if (image.node(node).filter(Node::isFenced).isPresent()) return true;
+        return report.unreachable().contains(node)
+                && (isCutOff
+                        || Stream.of(node, context.nodeId())
+                                .flatMap(id -> image.node(id).stream())
+                                .anyMatch(Node::isDemoted));
+    }
+
     /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it loses.
     boolean isErratic() {
-        return !report.erratic().isEmpty() && planner.isErratic(context.nodeId());
+        return !report.erratic().isEmpty() && planner.isErratic(context.nodeId(), nowMs());
     }
 
     /// An event loop has measured how long some of its partitions wait for each follower, by node id.

@@ -20,7 +20,9 @@ import java.util.function.Predicate;
 /// process counts against nobody. Runs on the quorum loop.
 final class PeerProbes {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /// A timeout closes the connection, and on busy machines a new handshake takes longer than a late answer.
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
     private static final int UNREACHABLE_AFTER_ROUNDS = 6;
 
     /// An answer is late if it takes this much longer than the quicker answers. TCP resends a packet after 200 ms.
@@ -40,7 +42,7 @@ final class PeerProbes {
         boolean hasRefused;
         long sentMs;
 
-        /// One bit for each of the last 16 rounds in which it was probed; the lowest for the current round.
+        /// One bit for each of the last 16 rounds; the lowest for the current round.
         int lateRounds;
 
         void checkLate(long nowMs) {
@@ -61,7 +63,7 @@ final class PeerProbes {
         this.observations = observations;
     }
 
-    /// Sends `report` to the nodes that are urgent, have not answered, or have their turn.
+    /// Sends `report` to the nodes that are urgent, have answered late or not at all, or have their turn.
     ///
     /// @param nodes all other nodes are forgotten
     void sendRound(SortedSet<Integer> nodes, IntPredicate isUrgent, HealthReport report) {
@@ -70,15 +72,16 @@ final class PeerProbes {
         int position = firstTurn;
         for (int node : nodes) {
             var peer = peers.computeIfAbsent(node, _ -> new Peer());
+            if (peer.isAwaited) peer.checkLate(clockMs.getAsLong());
+            peer.lateRounds = (peer.lateRounds << 1) & 0xffff;
             boolean hasTurn = Math.floorMod(position++, nodes.size()) < TURNS_PER_ROUND;
-            if (hasTurn || peer.silentRounds > 0 || isUrgent.test(node)) probe(node, peer, body);
+            if (hasTurn || peer.silentRounds > 0 || peer.lateRounds != 0 || isUrgent.test(node))
+                probe(node, peer, body);
         }
         firstTurn += TURNS_PER_ROUND;
     }
 
     private void probe(int node, Peer peer, ByteBuffer body) {
-        if (peer.isAwaited) peer.checkLate(clockMs.getAsLong());
-        peer.lateRounds = (peer.lateRounds << 1) & 0xffff;
         peer.silentRounds++;
         if (peer.isAwaited) return;
         peer.isAwaited = true;

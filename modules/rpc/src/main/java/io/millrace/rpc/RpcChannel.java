@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ public final class RpcChannel implements AutoCloseable {
     private final Loop loop;
     private @Nullable RpcConnection connection;
     private @Nullable PushListener pushListener;
+    private @Nullable BooleanSupplier isHopeless;
     private boolean closed;
 
     RpcChannel(RpcChannelFactory factory, Target target, String purpose, Loop loop) {
@@ -105,6 +107,13 @@ public final class RpcChannel implements AutoCloseable {
         }
     }
 
+    /// Lets requests fail before their timeout, with [FailureKind#CONNECTION_LOST], if responses stay away while
+    /// `condition` holds. Call this before the first request.
+    public RpcChannel givingUpWhen(BooleanSupplier condition) {
+        isHopeless = condition;
+        return this;
+    }
+
     /// Call this before the first request.
     void setPushListener(PushListener listener) {
         pushListener = listener;
@@ -132,6 +141,7 @@ public final class RpcChannel implements AutoCloseable {
         } else {
             current.enqueue(request, timeout);
         }
+        if (connection != null && isHopeless != null) connection.watch(isHopeless);
     }
 
     /// Sends a one-way message that is encoded already.

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,8 @@ final class RpcConnection implements DialHandler {
     /// Long enough for the first SYN and two retransmissions.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
 
+    private static final long WATCH_INTERVAL_NS = Duration.ofMillis(500).toNanos();
+
     private final RpcChannelFactory factory;
     private final Loop loop;
     private final String purpose;
@@ -65,6 +68,7 @@ final class RpcConnection implements DialHandler {
 
     private Stage stage = Stage.CONNECTING;
     private int nextCorrelationId;
+    private boolean isWatched;
 
     /// Bytes of requests and one-way messages that wait for authentication.
     private long queuedBytes;
@@ -112,6 +116,21 @@ final class RpcConnection implements DialHandler {
         } else {
             queuedBytes += request.sizeBytes();
         }
+    }
+
+    /// See [RpcChannel#givingUpWhen]. Lasts while requests are pending.
+    void watch(BooleanSupplier isHopeless) {
+        if (isWatched || pendingRequests.isEmpty()) return;
+        isWatched = true;
+        int awaited = pendingRequests.element().correlationId();
+        loop.schedule(WATCH_INTERVAL_NS, () -> {
+            isWatched = false;
+            boolean isStuck =
+                    !pendingRequests.isEmpty() && pendingRequests.element().correlationId() == awaited;
+            if (isStuck && isHopeless.getAsBoolean())
+                close(new Failed(FailureKind.CONNECTION_LOST, address + " is out of reach"));
+            else watch(isHopeless);
+        });
     }
 
     /// Sends a one-way message. A connection whose peer does not read is closed: a lost message must always show

@@ -1,6 +1,7 @@
 package io.millrace.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
@@ -49,6 +50,22 @@ class RpcChannelTest {
 
             assertEquals("", TestNode.responseText(TestNode.send(channel, "")));
             assertEquals(1, two.authenticated.size(), "over the same connection");
+        }
+    }
+
+    @Test
+    void aRequestToANodeThatIsOutOfReachDoesNotWaitForItsTimeout() throws Exception {
+        try (var one = new TestNode(1);
+                var two = new TestNode(2)) {
+            two.server.registerHandler(PeerApi.HEARTBEAT, (_, _) -> new Promise<>());
+            var checks = new AtomicInteger();
+            var channel = one.channelTo(two).givingUpWhen(() -> checks.incrementAndGet() > 1);
+            var result =
+                    TestNode.get(channel.sendFromAnyThread(PeerApi.HEARTBEAT, TestNode.bytes(""), Duration.ofDays(1)));
+            assertEquals(
+                    RpcResult.FailureKind.CONNECTION_LOST,
+                    assertInstanceOf(RpcResult.Failed.class, result).kind());
+            assertEquals(2, checks.get());
         }
     }
 

@@ -75,9 +75,13 @@ final class LogOpener {
             try {
                 Runnable opening = () -> {
                     if (!isWake) wakeWaits.onRecoveryStarted();
-                    var result = openClaimed(claim, request, beforeOpening);
-                    if (isWake) wakeWaits.onWakeEnded();
-                    else wakeWaits.onRecoveryEnded();
+                    LogOpenResult result;
+                    try {
+                        result = openClaimed(claim, request, beforeOpening);
+                    } finally {
+                        if (isWake) wakeWaits.onWakeEnded();
+                        else wakeWaits.onRecoveryEnded();
+                    }
                     onDone.accept(result);
                 };
                 logDir.fileIoExecutor().run(() -> submitOpen(name, opening));

@@ -16,6 +16,7 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
         STALLED_DISK,
         SLOW_DISK,
         FLAPPING,
+        STRANDED_NODES,
         ERRATIC_LINKS,
         UNREACHABLE,
         SLOW_FOLLOWER
@@ -44,6 +45,7 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
             case SLOW_DISK ->
                 "commits wait %s ms for its disk, and %s ms for other disks".formatted(first.waitMs, first.othersMs);
             case FLAPPING -> "the controller has lost it twice within a minute";
+            case STRANDED_NODES -> "several nodes cannot reach it as their controller";
             case ERRATIC_LINKS -> "its links to the other nodes lose or delay packets";
             case UNREACHABLE -> isSubject ? peers + " cannot reach it" : "it cannot reach " + peers;
             case SLOW_FOLLOWER ->

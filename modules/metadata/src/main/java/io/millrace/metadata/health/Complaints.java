@@ -41,6 +41,15 @@ final class Complaints {
         return complaints;
     }
 
+    /// A controller hears nothing of the nodes that it has lost, and fences them. If they are several, and reach other
+    /// nodes, the controller is the likely cause.
+    static List<Complaint> aboutController(int controller, Map<Integer, HealthReport> reports) {
+        boolean strandsNodes = reports.containsKey(controller)
+                && reports.values().stream()
+                        .anyMatch(report -> report.stranded().size() > 1);
+        return strandsNodes ? List.of(new Complaint(Symptom.STRANDED_NODES, controller, controller)) : List.of();
+    }
+
     /// While the other disks are idle, they may be as slow. So then only a stalled disk counts.
     private static Optional<Complaint> aboutDisk(int node, HealthReport report, Map<Integer, HealthReport> reports) {
         var disk = report.disk();

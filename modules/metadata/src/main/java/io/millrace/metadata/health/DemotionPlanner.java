@@ -35,10 +35,12 @@ public final class DemotionPlanner {
     public SortedMap<Integer, String> plan(ClusterImage image, int controller, Duration probation, long nowMs) {
         observations.onImage(image, nowMs);
         var reports = observations.reports(nowMs);
-        var complaints = new ArrayList<>(observations.complaints(reports, nowMs));
+        var complaints = new ArrayList<>(observations.complaints(reports, controller, nowMs));
         erratic.update(reports, nowMs);
         complaints.addAll(erratic.complaints(nowMs));
-        var plan = Outliers.find(image, controller, complaints, erratic);
+        var plan = erratic.areEverywhere(nowMs)
+                ? new TreeMap<Integer, String>()
+                : Outliers.find(image, controller, complaints, erratic);
         outlierSinceMs.keySet().retainAll(plan.keySet());
         plan.keySet().removeIf(id -> nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs) < confirmationMs);
 
@@ -57,8 +59,8 @@ public final class DemotionPlanner {
     }
 
     /// Whether the node seemed to lose packets at the last plan.
-    public boolean isErratic(int node) {
-        return erratic.isConfirmed(node);
+    public boolean isErratic(int node, long nowMs) {
+        return !erratic.areEverywhere(nowMs) && erratic.isConfirmed(node, nowMs - confirmationMs);
     }
 
     /// A probation ends early if a node that is sick now needs its place in the minority.

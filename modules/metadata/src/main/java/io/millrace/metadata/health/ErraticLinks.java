@@ -12,12 +12,16 @@ final class ErraticLinks {
     /// A single interruption makes links erratic for less time than this.
     private static final long LASTING_MS = 5_000;
 
+    /// On overloaded machines, single links are on time now and then.
+    private static final long OVERLOAD_MEMORY_MS = 3_000;
+
     private static final int NONE = -1;
 
     /// The end of several erratic links, and of more than two thirds of them.
     private int suspect = NONE;
 
     private long sinceMs;
+    private long overloadedUntilMs = Long.MIN_VALUE;
     private boolean isConfirmed;
 
     /// @param reports by node id
@@ -28,6 +32,11 @@ final class ErraticLinks {
         var linkCounts = links.stream()
                 .flatMap(List::stream)
                 .collect(Collectors.groupingBy(node -> node, Collectors.counting()));
+        int nodeCount = Math.max(reports.size(), linkCounts.size());
+        long affected = linkCounts.values().stream()
+                .filter(count -> count > 1 && 2 * count >= nodeCount)
+                .count();
+        if (2 * affected > nodeCount) overloadedUntilMs = nowMs + OVERLOAD_MEMORY_MS;
         int next = linkCounts.entrySet().stream()
                 .filter(count -> count.getValue() >= 2 && 3 * count.getValue() > 2L * links.size())
                 .mapToInt(Map.Entry::getKey)
@@ -42,18 +51,24 @@ final class ErraticLinks {
                 && reports.size() >= 2;
     }
 
+    /// Whether most nodes have mostly erratic links: the machines or the whole network are overloaded.
+    boolean areEverywhere(long nowMs) {
+        return nowMs < overloadedUntilMs;
+    }
+
     boolean pointTo(int node) {
         return node == suspect;
     }
 
-    /// A busy node answers late too. So the suspect's own probes must be late as well, unlike those of a witness.
-    boolean isConfirmed(int node) {
-        return node == suspect && isConfirmed;
+    /// Whether the node has been the suspect since this time. A busy node answers late too, so the suspect's own probes
+    /// must be late as well, unlike those of a witness.
+    boolean isConfirmed(int node, long timeMs) {
+        return node == suspect && isConfirmed && sinceMs <= timeMs;
     }
 
     /// Erratic links count by themselves if they last.
     List<Complaint> complaints(long nowMs) {
-        return isConfirmed && nowMs - sinceMs >= LASTING_MS
+        return isConfirmed(suspect, nowMs - LASTING_MS)
                 ? List.of(new Complaint(Complaint.Symptom.ERRATIC_LINKS, suspect, suspect))
                 : List.of();
     }

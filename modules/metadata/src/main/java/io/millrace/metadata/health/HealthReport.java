@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param disk        the waits of commits for its slowest disk; null without recent commits
 /// @param unreachable the nodes that do not answer its probes
 /// @param erratic     the nodes that often answer its probes late, as over a link that loses packets
+/// @param stranded    the fenced nodes that reach this node, but not the controller
 /// @param followers   by node id, the followers of the partitions that it leads and has written lately
 public record HealthReport(
         Phase phase,
@@ -22,6 +23,7 @@ public record HealthReport(
         boolean isDiskStalled,
         List<Integer> unreachable,
         List<Integer> erratic,
+        List<Integer> stranded,
         SortedMap<Integer, Follower> followers) {
 
     /// Encoded by position.
@@ -49,6 +51,7 @@ public record HealthReport(
         out.flag(isDiskStalled);
         ValueCodecs.ids(unreachable, out);
         ValueCodecs.ids(erratic, out);
+        ValueCodecs.ids(stranded, out);
         out.map(followers, node -> out.number(node), follower -> {
             write(follower.commits(), out);
             out.number(follower.roundTripMs());
@@ -64,6 +67,7 @@ public record HealthReport(
                 in.flag(),
                 in.optional(() -> range(in)),
                 in.flag(),
+                ValueCodecs.ids(in),
                 ValueCodecs.ids(in),
                 ValueCodecs.ids(in),
                 in.map(in::number, () -> new Follower(range(in), in.longNumber())));

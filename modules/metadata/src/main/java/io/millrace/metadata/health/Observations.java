@@ -1,6 +1,7 @@
 package io.millrace.metadata.health;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,18 @@ public final class Observations {
                 .map(Received::report);
     }
 
+    /// See [HealthReport#stranded].
+    public List<Integer> strandedNodes(int self, int controller, long nowMs) {
+        return received.keySet().stream()
+                .filter(id -> image.node(id).filter(Node::isFenced).isPresent())
+                .filter(id -> report(id, nowMs)
+                        .filter(report -> !report.hasQuorum()
+                                && report.unreachable().contains(controller)
+                                && !report.unreachable().contains(self))
+                        .isPresent())
+                .toList();
+    }
+
     /// Call this regularly, also if the image is the same.
     void onImage(ClusterImage next, long nowMs) {
         for (var before : image.nodes()) {
@@ -78,8 +91,8 @@ public final class Observations {
     }
 
     /// @param reports from [#reports]
-    List<Complaint> complaints(SortedMap<Integer, HealthReport> reports, long nowMs) {
-        var complaints = new ArrayList<Complaint>();
+    List<Complaint> complaints(SortedMap<Integer, HealthReport> reports, int controller, long nowMs) {
+        var complaints = new ArrayList<>(Complaints.aboutController(controller, reports));
         for (int node : reports.keySet()) {
             var absence = Optional.ofNullable(absences.get(node)).filter(last -> nowMs - last.untilMs() < RECOVERY_MS);
             if (absence.filter(Absence::isRepeated).isPresent())

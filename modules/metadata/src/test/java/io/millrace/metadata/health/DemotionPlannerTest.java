@@ -103,7 +103,9 @@ class DemotionPlannerTest {
     void lastingPacketLossCountsByItself() {
         erratic.put(1, List.of(2, 3));
         assertEquals(Map.of(), pass(5_000));
-        assertEquals(List.of(1), Stream.of(1, 2, 3).filter(planner::isErratic).toList());
+        assertEquals(
+                List.of(1),
+                Stream.of(1, 2, 3).filter(id -> planner.isErratic(id, nowMs)).toList());
         assertEquals(Map.of(1, "its links to the other nodes lose or delay packets"), pass(1_000));
     }
 
@@ -111,6 +113,7 @@ class DemotionPlannerTest {
     void nobodyIsDemotedIfAllLinksAreErratic() {
         erratic.putAll(Map.of(1, List.of(2, 3), 2, List.of(3)));
         followerMs.putAll(Map.of(1, 200, 2, 200, 3, 200));
+        unreachable.put(1, List.of(3));
         assertNobodyIsDemoted();
     }
 
@@ -272,6 +275,7 @@ class DemotionPlannerTest {
                 stalled.contains(id),
                 unreachable.getOrDefault(id, List.of()),
                 erratic.getOrDefault(id, List.of()),
+                List.of(),
                 followers);
     }
 

@@ -72,7 +72,8 @@ public record ClusterPeers(
 
     @Override
     public RpcChannel channel(int node, Loop loop, String purpose) {
-        return channels.open(node, () -> addresses.addressOf(node), purpose, loop);
+        return channels.open(node, () -> addresses.addressOf(node), purpose, loop)
+                .givingUpWhen(() -> quorum.peers().health().isOutOfReach(node));
     }
 
     @Override
