@@ -13,7 +13,6 @@ final class AdministrationRules {
             "cli/Version",
             "cli/apply/PasswordCheck",
             "cli/cluster/ClusterBalance",
-            "cli/cluster/ClusterDescribe",
             "cli/cluster/NodeUnregistration",
             "cli/command/ConnectionOptions",
             "cli/command/NodeConnections",

@@ -8,6 +8,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.CoordinatorSettings;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.DelegationTokenSettings;
+import io.millrace.config.DemotionSettings;
 import io.millrace.config.GroupSettingRanges;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ObjectStoreSettings;
@@ -47,6 +48,7 @@ class SettingReadersTest {
 
     private static final List<Class<?>> DEFINITIONS = List.of(
             ServerSettings.class,
+            DemotionSettings.class,
             SaslSettings.class,
             AccessSettings.class,
             OidcSettings.class,

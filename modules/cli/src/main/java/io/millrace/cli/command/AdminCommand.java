@@ -3,6 +3,7 @@ package io.millrace.cli.command;
 import io.millrace.client.RequestSender;
 import io.millrace.json.Json;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
@@ -28,7 +29,7 @@ public abstract class AdminCommand extends CliCommand {
             openAdmin = admin;
             return execute();
         } finally {
-            if (openAdmin != null) ClusterAdmin.cutOffWarning(openAdmin).ifPresent(this::note);
+            if (openAdmin != null) cutOffWarning(openAdmin).ifPresent(this::note);
         }
     }
 
@@ -74,5 +75,15 @@ public abstract class AdminCommand extends CliCommand {
 
     public final void print(Table table) {
         table.print(out(), context().supportsStyle());
+    }
+
+    /// Whether what this Admin client says may be outdated. Connects if necessary.
+    public static boolean hasAskedCutOffNode(Admin admin) throws Exception {
+        ClusterAdmin.kafka(admin);
+        return cutOffWarning(admin).isPresent();
+    }
+
+    private static Optional<String> cutOffWarning(Admin admin) {
+        return ClusterAdmin.connections(admin).flatMap(NodeConnections::cutOffWarning);
     }
 }

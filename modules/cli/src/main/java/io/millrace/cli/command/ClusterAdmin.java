@@ -27,15 +27,9 @@ public final class ClusterAdmin extends ForwardingAdmin {
         return own.connections;
     }
 
-    /// Whether what this Admin client says may be outdated. Connects if necessary.
-    public static boolean hasAskedCutOffNode(Admin admin) throws Exception {
-        kafka(admin);
-        return cutOffWarning(admin).isPresent();
-    }
-
-    /// Present if a node has said so far that it is cut off.
-    static Optional<String> cutOffWarning(Admin admin) {
-        return Optional.ofNullable(((ClusterAdmin) admin).connections).flatMap(NodeConnections::cutOffWarning);
+    /// Empty if [#kafka] has not been called.
+    static Optional<NodeConnections> connections(Admin admin) {
+        return Optional.ofNullable(((ClusterAdmin) admin).connections);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
@@ -100,7 +99,7 @@ final class TopicRecoverPartition extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        if (ClusterAdmin.hasAskedCutOffNode(admin()))
+        if (hasAskedCutOffNode(admin()))
             throw new CommandException(
                     ExitCode.FAILED,
                     "a node that is cut off cannot tell which partitions have a leader",
