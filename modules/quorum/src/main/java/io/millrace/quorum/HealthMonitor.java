@@ -164,6 +164,11 @@ public final class HealthMonitor {
                                 .anyMatch(Node::isDemoted));
     }
 
+    /// Whether other nodes run, but cannot send this node their heartbeats.
+    boolean isMissed() {
+        return observations.isMissed(context.nodeId(), nowMs());
+    }
+
     /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it loses.
     boolean isErratic() {
         return !report.erratic().isEmpty() && planner.isErratic(context.nodeId(), nowMs());

@@ -231,10 +231,11 @@ final class NodeLivenessMonitor {
     /// Demotes the nodes of `plan`, after it has made room by reinstating all others.
     ///
     /// @param plan the evidence, by node id
-    void applyDemotions(Map<Integer, String> plan) {
+    /// @param isMissed see [HealthMonitor#isMissed]
+    void applyDemotions(Map<Integer, String> plan, boolean isMissed) {
         sickRounds = plan.containsKey(self) ? sickRounds + 1 : 0;
         // it may be this node's fault that it has heard nobody
-        if (sickRounds == 1) sessions = new NodeSessions(sessionTimeout);
+        if (sickRounds == 1 || isMissed) sessions = new NodeSessions(sessionTimeout);
         if (sickRounds > 0 && sickRounds <= HANDOVER_ROUNDS) return;
         var undecided = metadataCache.newest().nodes().stream()
                 .filter(node ->
@@ -319,8 +320,10 @@ final class NodeLivenessMonitor {
     }
 
     private void fence(Node node, String why) {
+        var command = new FenceNode(node.id(), node.incarnation(), why);
+        if (command.equals(pendingCommands.get(node.id()))) return;
         LOG.warn("fencing node {}, which {}: other replicas take over its leaderships", node.id(), why);
-        decideOnce(node, new FenceNode(node.id(), node.incarnation(), why));
+        decideOnce(node, command);
     }
 
     /// Every tick or heartbeat asks for the same change until it is committed. With many nodes, the repetitions would

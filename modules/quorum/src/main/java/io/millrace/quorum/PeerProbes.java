@@ -25,6 +25,9 @@ final class PeerProbes {
 
     private static final int UNREACHABLE_AFTER_ROUNDS = 6;
 
+    /// The first handshakes of a process that has just started take seconds.
+    private static final int FIRST_ANSWER_ROUNDS = 20;
+
     /// An answer is late if it takes this much longer than the quicker answers. TCP resends a packet after 200 ms.
     private static final long LATE_MS = 150;
 
@@ -39,6 +42,7 @@ final class PeerProbes {
         long roundTripMs;
         int silentRounds;
         boolean isAwaited;
+        boolean hasAnswered;
         boolean hasRefused;
         long sentMs;
 
@@ -46,7 +50,7 @@ final class PeerProbes {
         int lateRounds;
 
         void checkLate(long nowMs) {
-            if (nowMs - sentMs >= roundTripMs + LATE_MS) lateRounds |= 1;
+            if (hasAnswered && nowMs - sentMs >= roundTripMs + LATE_MS) lateRounds |= 1;
         }
     }
 
@@ -96,6 +100,7 @@ final class PeerProbes {
                     long nowMs = clockMs.getAsLong();
                     peer.silentRounds = 0;
                     peer.checkLate(nowMs);
+                    peer.hasAnswered = true;
                     peer.roundTrips.add(nowMs - peer.sentMs, nowMs);
                     peer.roundTripMs =
                             Objects.requireNonNull(peer.roundTrips.range(nowMs)).lowMs();
@@ -104,7 +109,7 @@ final class PeerProbes {
     }
 
     List<Integer> unreachable() {
-        return select(peer -> peer.silentRounds >= UNREACHABLE_AFTER_ROUNDS);
+        return select(peer -> peer.silentRounds >= (peer.hasAnswered ? UNREACHABLE_AFTER_ROUNDS : FIRST_ANSWER_ROUNDS));
     }
 
     List<Integer> erratic() {

@@ -30,6 +30,10 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
         return witness == node || subject == node;
     }
 
+    boolean isAboutDiskOf(int node) {
+        return subject == node && (symptom == Symptom.STALLED_DISK || symptom == Symptom.SLOW_DISK);
+    }
+
     /// The strongest evidence against a node that is involved in one of `all`, as a clause for people.
     static String evidence(int node, List<Complaint> all) {
         var first = all.stream()

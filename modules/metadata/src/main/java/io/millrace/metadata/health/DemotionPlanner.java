@@ -5,6 +5,7 @@ import io.millrace.metadata.image.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,11 +39,11 @@ public final class DemotionPlanner {
         var complaints = new ArrayList<>(observations.complaints(reports, controller, nowMs));
         erratic.update(reports, nowMs);
         complaints.addAll(erratic.complaints(nowMs));
-        var plan = erratic.areEverywhere(nowMs)
-                ? new TreeMap<Integer, String>()
-                : Outliers.find(image, controller, complaints, erratic);
+        var plan = Outliers.find(image, controller, complaints, erratic);
         outlierSinceMs.keySet().retainAll(plan.keySet());
-        plan.keySet().removeIf(id -> nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs) < confirmationMs);
+        plan.keySet()
+                .removeIf(id ->
+                        nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs) < confirmationMs(id, complaints, nowMs));
 
         healthySinceMs
                 .keySet()
@@ -56,6 +57,13 @@ public final class DemotionPlanner {
         if (image.brokers().stream().noneMatch(node -> node.isActive() && !plan.containsKey(node.id())))
             plan.keySet().removeIf(id -> image.node(id).orElseThrow().roles().isBroker());
         return plan;
+    }
+
+    /// In an overloaded cluster, one node after the other seems hard to reach for a few seconds.
+    private long confirmationMs(int node, List<Complaint> complaints, long nowMs) {
+        boolean isDoubtful = erratic.areEverywhere(nowMs)
+                && complaints.stream().noneMatch(complaint -> complaint.isAboutDiskOf(node));
+        return confirmationMs + (isDoubtful ? ErraticLinks.LASTING_MS : 0);
     }
 
     /// Whether the node seemed to lose packets at the last plan.

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 final class ErraticLinks {
 
     /// A single interruption makes links erratic for less time than this.
-    private static final long LASTING_MS = 5_000;
+    static final long LASTING_MS = 5_000;
 
     /// On overloaded machines, single links are on time now and then.
     private static final long OVERLOAD_MEMORY_MS = 3_000;

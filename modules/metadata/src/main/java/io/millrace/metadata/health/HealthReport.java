@@ -43,6 +43,10 @@ public record HealthReport(
 
     private static final List<Phase> PHASES = List.of(Phase.values());
 
+    boolean misses(int controller) {
+        return !hasQuorum && unreachable.contains(controller);
+    }
+
     public ByteBuffer encode() {
         var out = new FieldWriter();
         out.choice(phase, PHASES);

@@ -50,13 +50,20 @@ public final class Observations {
                 .map(Received::report);
     }
 
+    /// Whether several nodes have just said that they have no quorum, and cannot reach `controller`.
+    public boolean isMissed(int controller, long nowMs) {
+        return received.values().stream()
+                        .filter(last -> last.isCurrent(nowMs) && last.report().misses(controller))
+                        .count()
+                > 1;
+    }
+
     /// See [HealthReport#stranded].
     public List<Integer> strandedNodes(int self, int controller, long nowMs) {
         return received.keySet().stream()
                 .filter(id -> image.node(id).filter(Node::isFenced).isPresent())
                 .filter(id -> report(id, nowMs)
-                        .filter(report -> !report.hasQuorum()
-                                && report.unreachable().contains(controller)
+                        .filter(report -> report.misses(controller)
                                 && !report.unreachable().contains(self))
                         .isPresent())
                 .toList();

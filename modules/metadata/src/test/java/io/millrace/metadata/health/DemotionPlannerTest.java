@@ -113,8 +113,19 @@ class DemotionPlannerTest {
     void nobodyIsDemotedIfAllLinksAreErratic() {
         erratic.putAll(Map.of(1, List.of(2, 3), 2, List.of(3)));
         followerMs.putAll(Map.of(1, 200, 2, 200, 3, 200));
-        unreachable.put(1, List.of(3));
+        for (int node : List.of(2, 3)) {
+            unreachable.put(1, List.of(node));
+            pass(4_000);
+        }
+        unreachable.clear();
         assertNobodyIsDemoted();
+    }
+
+    @Test
+    void overloadOnlyDelaysTheDemotionOfANodeThatStaysUnreachable() {
+        erratic.putAll(Map.of(1, List.of(2, 3), 2, List.of(3)));
+        unreachable.putAll(Map.of(2, List.of(1), 3, List.of(1)));
+        assertEquals(Set.of(1), pass(6_000).keySet());
     }
 
     @Test
