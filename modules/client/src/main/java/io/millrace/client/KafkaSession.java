@@ -31,6 +31,11 @@ public interface KafkaSession extends RequestSender {
     /// The newest metadata. What the client may see of it, only a request tells.
     ClusterImage image();
 
+    /// Whether this node cannot reach all leaders, so that the client should use another node.
+    default boolean lacksPeers() {
+        return false;
+    }
+
     /// Whether the client may do this with a topic of the [#image]. The answer may be a second old, so it only decides
     /// what the client is told: the nodes check each request.
     boolean allows(Operation operation, String topic) throws IOException, InterruptedException;

@@ -451,7 +451,7 @@ final class NodeStartup {
         resources.push(restApi);
         resources.push(http.queueGauges(listeners, partitions.context().metrics()));
         progress.setMetadata(config.nodeId(), quorum::image);
-        progress.setCutOffCheck(partitions.peers()::isCutOff);
+        progress.setPeerCheck(quorum.peers().health()::lacksPeers);
         progress.startStage("partitions");
         broker.onPartitionsOpen(partitions.context(), quorum, () -> {
             progress.complete();

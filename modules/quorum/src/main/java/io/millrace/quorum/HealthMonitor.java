@@ -153,6 +153,17 @@ public final class HealthMonitor {
         return isCutOff;
     }
 
+    /// Whether this node cannot pass requests on to all leaders, while other nodes can: it is cut off, or it is the
+    /// demoted end of a broken link.
+    public boolean lacksPeers() {
+        var image = quorum.image();
+        return isCutOff
+                || (image.node(context.nodeId()).filter(Node::isDemoted).isPresent()
+                        && report.unreachable().stream()
+                                .flatMap(id -> image.node(id).stream())
+                                .anyMatch(Node::isActive));
+    }
+
     /// Whether a request to `node` waits in vain, and the cluster has acted on that, so that a retry may go elsewhere.
     public boolean isOutOfReach(int node) {
         var image = quorum.image();

@@ -122,7 +122,11 @@ class SickNodeScenario {
         Await.until(
                 "a node that is not ready",
                 () -> get(cluster, SICK, "/health/ready").statusCode() == 503);
-        assertContains("quorum", get(cluster, SICK, "/health/ready").body());
+        assertContains("peers", get(cluster, SICK, "/health/ready").body());
+        assertContains(
+                "this node cannot reach other nodes",
+                get(cluster, SICK, "/api/v1/topics/" + CheckedTraffic.TOPIC + "/messages")
+                        .body());
         assertContains("cut_off", HttpApi.of(cluster, SICK).get(WHY));
         Await.until(
                 "the view of another node",

@@ -46,6 +46,7 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestBodies;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.http.rest.route.Route;
 import io.millrace.http.rest.route.RouteTable;
 import io.millrace.http.rest.security.AclRoutes;
 import io.millrace.http.rest.security.BrowserRequests;
@@ -112,8 +113,12 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         Set<String> none = Set.of();
         var decoder = codecs.decoder();
         routes.add("GET", ApiDescription.NAME, none, ApiDescription::get);
-        routes.add("POST", "topics/{topic}/messages", ProduceRoute.PARAMETERS, new ProduceRoute(codecs.encoder()));
-        var readRoute = new ReadRoute(newRecords, members, decoder);
+        routes.add(
+                "POST",
+                "topics/{topic}/messages",
+                ProduceRoute.PARAMETERS,
+                needingLeaders(new ProduceRoute(codecs.encoder())));
+        var readRoute = needingLeaders(new ReadRoute(newRecords, members, decoder));
         routes.add("GET", "topics/{topic}/messages", ReadRoute.PARAMETERS, readRoute);
         routes.add("GET", "topics/{topic}/search", SearchRoute.PARAMETERS, new SearchRoute(newRecords, decoder));
         routes.add("GET", "topics/{topic}/count", Set.of("offset"), CountRoute::handle);
@@ -142,11 +147,18 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                 "POST",
                 "consumer-groups/{group}/transactions",
                 TransactionRoute.PARAMETERS,
-                new TransactionRoute(codecs.encoder()));
+                needingLeaders(new TransactionRoute(codecs.encoder())));
         routes.add(
-                "POST", "share-groups/{group}/receive", MessageDecoding.PARAMETERS, new ReceiveRoute(shares, decoder));
+                "POST",
+                "share-groups/{group}/receive",
+                MessageDecoding.PARAMETERS,
+                needingLeaders(new ReceiveRoute(shares, decoder)));
         for (var kind : AcknowledgeRoute.Kind.values())
-            routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));
+            routes.add(
+                    "POST",
+                    "share-groups/{group}/" + kind.path(),
+                    none,
+                    needingLeaders(new AcknowledgeRoute(shares, kind)));
         routes.add("GET", "queues", ListPage.PARAMETERS, QueueRoutes::list);
         routes.add("POST", "queues", Set.of("dry_run"), QueueRoutes::create);
         routes.add("GET", "queues/{queue}", none, QueueRoutes::describe);
@@ -190,6 +202,15 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         LinkRoutes.addTo(routes);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);
         routes.add("GET", "metrics/topics", none, metrics::topics);
+    }
+
+    /// Refuses at once what would otherwise wait until its timeout, and then have an unknown outcome.
+    private static Route needingLeaders(Route route) {
+        return request -> {
+            if (request.kafka().lacksPeers())
+                throw Problem.of(503, "not available now", "this node cannot reach other nodes", "ask another node");
+            return route.handle(request);
+        };
     }
 
     /// How many requests may wait or be processed at once.

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -64,6 +65,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     /// @param listener the listener whose addresses responses name
     /// @param requests to other nodes; one that takes long delays no other
     /// @param polls    the same for requests that wait on purpose, which could otherwise take all connections
+    /// @param lacksPeers see [KafkaSession#lacksPeers]
     /// @param clock    tells when a session was used
     record Cluster(
             int nodeId,
@@ -71,6 +73,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
             Supplier<ClusterImage> image,
             UserRequests requests,
             UserRequests polls,
+            BooleanSupplier lacksPeers,
             Clock clock) {}
 
     /// The permissions that the cluster has confirmed within a second, so that few requests have to ask.
@@ -161,6 +164,11 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     @Override
     public int nodeId() {
         return cluster.nodeId();
+    }
+
+    @Override
+    public boolean lacksPeers() {
+        return cluster.lacksPeers().getAsBoolean();
     }
 
     @Override

@@ -107,6 +107,7 @@ public final class RestApiStartup {
                 peers.quorum()::image,
                 userRequests("http"),
                 userRequests("http polls"),
+                peers.quorum().peers().health()::lacksPeers,
                 clock);
         return new HttpSessions(handlers, cluster, loops, clock, hmacKey);
     }

@@ -19,7 +19,7 @@ public final class StartupProgress implements HealthChecks {
     private volatile List<String> waiting = STAGES;
     private volatile Supplier<LogDirStatus> logDir = () -> LogDirStatus.WRITABLE;
 
-    private volatile BooleanSupplier isCutOff = () -> false;
+    private volatile BooleanSupplier lacksPeers = () -> false;
 
     /// Set by the main thread; the thread of a health check clears it once the replicas have caught up.
     private volatile LongSupplier laggingReplicas = () -> 0;
@@ -38,9 +38,9 @@ public final class StartupProgress implements HealthChecks {
         logDir = status;
     }
 
-    /// This node can tell whether it is cut off from the metadata quorum.
-    public void setCutOffCheck(BooleanSupplier check) {
-        isCutOff = check;
+    /// This node can tell whether it lacks contact with the nodes that its clients need.
+    public void setPeerCheck(BooleanSupplier check) {
+        lacksPeers = check;
     }
 
     /// This node is registered.
@@ -50,11 +50,11 @@ public final class StartupProgress implements HealthChecks {
 
     @Override
     public Readiness ready() {
-        return new Readiness(isCutOff.getAsBoolean() ? List.of("quorum") : waiting, logDir.get());
+        return new Readiness(lacksPeers.getAsBoolean() ? List.of("peers") : waiting, logDir.get());
     }
 
     /// Replicas that fall behind later do not count: under load, a load balancer could lose all nodes at once. A
-    /// node with a full disk cannot catch up, but serves readers. Nor does the quorum count: a node cannot tell
+    /// node with a full disk cannot catch up, but serves readers. Nor do lost peers count: a node cannot tell
     /// whether it is cut off, or the other machines have failed.
     @Override
     public Readiness caughtUp() {

@@ -88,6 +88,7 @@ class HttpSessionsTest implements FrameHandler {
                     (_, _, _) -> {
                         throw new AssertionError("no poll goes to another node");
                     },
+                    () -> false,
                     clock),
             loops.all(),
             clock,

@@ -35,8 +35,8 @@ class StartupProgressTest {
     void aNodeThatIsCutOffIsNotReadyButStaysCaughtUp() {
         start();
         partition = PartitionState.ofReplicas(REPLICAS);
-        progress.setCutOffCheck(() -> true);
-        assertEquals(List.of("quorum"), progress.ready().waiting());
+        progress.setPeerCheck(() -> true);
+        assertEquals(List.of("peers"), progress.ready().waiting());
         assertTrue(progress.caughtUp().isReady());
     }
 
