@@ -51,6 +51,7 @@ final class HeartbeatSender {
     private LogDirStatus.State lastSentState = LogDirStatus.State.WRITABLE;
     private IntConsumer controllerListener = _ -> {};
     private long lastSentNs;
+    private int lastController = ControllerLocator.UNKNOWN;
 
     /// The two latest contacts. Read by other threads, so both are replaced together.
     private volatile QuorumContacts lastContacts;
@@ -155,7 +156,11 @@ final class HeartbeatSender {
     private void sendPeriodically() {
         if (isClosed || registration == null) return;
         boolean isDue = clock.monotonicNs() - lastSentNs >= INTERVAL.toNanos();
-        if (isDue || registration.logDir().get().state() != lastSentState) send();
+        // leaders acknowledge nothing until the new controller has answered
+        int controller = controllerLocator.controllerId();
+        boolean hasNewController = controller != lastController && controller != ControllerLocator.UNKNOWN;
+        if (hasNewController) lastController = controller;
+        if (isDue || hasNewController || registration.logDir().get().state() != lastSentState) send();
         quorumLoop.schedule(CHECK_INTERVAL.toNanos(), this::sendPeriodically);
     }
 
