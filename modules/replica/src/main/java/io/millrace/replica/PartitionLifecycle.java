@@ -157,8 +157,10 @@ final class PartitionLifecycle {
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
         replication.notices().sendToAll(replica);
         var directory = replica.log().directory();
+        var endClosing = directory.dormantLogs().beginClosing();
         directory.runBlocking(
                 partition.log(), log -> directory.dormantLogs().close(log, replica.summary()), loop, result -> {
+                    endClosing.run();
                     if (result instanceof LogOpenResult.Failed(var cause)) {
                         LOG.warn("the log of {} could not be closed, and is opened again", slot, cause);
                         partition.close();

@@ -73,4 +73,11 @@ public final class DormantLogs {
     private Path pathOf(PartitionName name) {
         return logDir.path().resolve(name.directoryName());
     }
+
+    /// A log is about to be closed on a file thread, and cannot wake until then. Run the result when that has ended.
+    public Runnable beginClosing() {
+        var waits = opener.wakeWaits();
+        waits.onWakeRequested();
+        return waits::onWakeEnded;
+    }
 }

@@ -167,6 +167,10 @@ final class LogOpener {
         }
     }
 
+    WakeWaits wakeWaits() {
+        return wakeWaits;
+    }
+
     /// Whether the log was opened by this process, even if it was closed or failed since.
     boolean wasOpened(PartitionName name) {
         return openedLogs.contains(name);
