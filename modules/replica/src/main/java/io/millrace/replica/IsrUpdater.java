@@ -47,9 +47,11 @@ final class IsrUpdater {
     private final Consumer<PartitionId> retry;
 
     private boolean isRequestInFlight;
+    private long lastReportNs;
 
     IsrUpdater(ShardContext context, Loop loop, Supplier<ClusterImage> image, Consumer<PartitionId> retry) {
         this.retry = retry;
+        this.lastReportNs = context.clock().monotonicNs();
         this.context = context;
         this.loop = loop;
         this.image = image;
@@ -59,6 +61,11 @@ final class IsrUpdater {
     void scheduleCheck(Partition partition) {
         if (due.isEmpty()) loop.atIterationEnd(this::sendChanges);
         due.add(partition);
+    }
+
+    /// A follower of any partition has reported its durable offset.
+    void onFollowerReport() {
+        lastReportNs = context.clock().monotonicNs();
     }
 
     /// A partition has started a leader epoch here. If its log was only reopened within the epoch, a change
@@ -108,7 +115,8 @@ final class IsrUpdater {
 
     private void sendChanges() {
         if (isRequestInFlight || (due.isEmpty() && dueDormant.isEmpty())) return;
-        var limits = ReplicaLagLimits.from(context.serverValues().apply(image.get()));
+        var limits = ReplicaLagLimits.from(
+                context.serverValues().apply(image.get()), context.clock().monotonicNs() - lastReportNs);
         var changes = new ArrayList<IsrChange>();
         var requested = new HashMap<PartitionId, Partition>();
         for (var partition : due) {

@@ -239,7 +239,7 @@ final class LeaderState {
     }
 
     /// The follower that should lead, instead of this node with too small an ISR; null if the others cannot go on
-    /// either. When all followers are stuck although the controller hears them, this node is the likely cause.
+    /// either. When all followers are silent although the controller hears them, this node is the likely cause.
     /// Followers that are only slow do not take over: they lack records that were acknowledged with `acks=1`.
     ///
     /// The successor starts as the only member of the ISR. So this replica stays eligible, in case it fails.
@@ -249,7 +249,7 @@ final class LeaderState {
                 .filter(follower -> isAcceptable(image, follower))
                 .toList();
         if (active.size() < leadership.minInSync()
-                || !active.stream().allMatch(follower -> follower.isStuckSince(nowNs - limits.timeNs() / 2)))
+                || !active.stream().allMatch(follower -> follower.hasGoalBefore(nowNs - limits.timeNs() / 2)))
             return null;
         return active.stream()
                 .filter(ReplicaProgress::isInSync)

@@ -7,15 +7,17 @@ import java.util.concurrent.TimeUnit;
 
 /// How far a follower may be behind its leader and stay in the ISR.
 ///
-/// @param mayHandOver whether a leader gives way when all its followers are stuck
+/// @param mayHandOver whether leaders give way to their followers, because none of them reports anything
 record ReplicaLagLimits(long timeNs, long bytes, boolean mayHandOver) {
 
-    /// @param values the server's settings
-    static ReplicaLagLimits from(ConfigValues values) {
+    /// @param values   the server's settings
+    /// @param silentNs for how long no follower of any partition of the shard has reported
+    static ReplicaLagLimits from(ConfigValues values, long silentNs) {
+        long timeNs = TimeUnit.MILLISECONDS.toNanos(
+                values.get(ServerSettings.LAG_TIME).toMillis()); // never overflows
         return new ReplicaLagLimits(
-                TimeUnit.MILLISECONDS.toNanos(
-                        values.get(ServerSettings.LAG_TIME).toMillis()), // never overflows
+                timeNs,
                 values.get(ServerSettings.LAG_BYTES),
-                values.get(DemotionSettings.ENABLE));
+                silentNs > timeNs / 2 && values.get(DemotionSettings.ENABLE));
     }
 }

@@ -33,9 +33,6 @@ final class ReplicaProgress {
     private long goalNs;
     private long goalBytes;
 
-    /// When the durable offset last rose.
-    private long progressNs;
-
     /// The longest time to a goal since [#pollWaitMs]; -1 if none was reached.
     private long longestWaitNs = -1;
 
@@ -108,7 +105,6 @@ final class ReplicaProgress {
     /// @param now this leader's log end
     void onDurable(long end, LogEnd now) {
         boolean isFirstReport = durableEnd == UNKNOWN;
-        if (end > durableEnd) progressNs = now.atNs();
         durableEnd = Math.max(durableEnd, end);
         if (goalEnd == NO_GOAL || durableEnd < goalEnd) return;
         if (!isFirstReport) longestWaitNs = Math.max(longestWaitNs, now.atNs() - goalNs);
@@ -137,11 +133,6 @@ final class ReplicaProgress {
         var waits = new LongestWaits(longestWaitNs, isAwaited ? nowNs - goalNs : -1);
         longestWaitNs = -1;
         return waits.sampleMs();
-    }
-
-    /// Whether the follower has had records to copy since this time, and has not copied any.
-    boolean isStuckSince(long timeNs) {
-        return hasGoalBefore(timeNs) && progressNs < timeNs;
     }
 
     /// Whether the follower has yet to reach a goal that was set before this time.

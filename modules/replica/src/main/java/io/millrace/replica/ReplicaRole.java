@@ -216,6 +216,7 @@ final class ReplicaRole {
     /// See [Partition#onReplicaDurable].
     void onReplicaDurable(int node, long brokerEpoch, DurableOffset durable) {
         if (leaderState == null || !leadership.isOfEpoch(durable.leaderEpoch())) return;
+        replication.onFollowerReport();
         boolean isRequired =
                 leaderState.onDurable(node, brokerEpoch, durable.end(), log.writtenEnd(), replication.runningNs());
         if (isRequired) partition.commitProgress().advance();

@@ -274,6 +274,11 @@ final class ShardReplication {
         fetchers.onDurable(follower);
     }
 
+    /// See [IsrUpdater#onFollowerReport].
+    void onFollowerReport() {
+        isrUpdater.onFollowerReport();
+    }
+
     /// The ISR of a led partition may have to change.
     void scheduleIsrCheck(Partition partition) {
         isrUpdater.scheduleCheck(partition);
