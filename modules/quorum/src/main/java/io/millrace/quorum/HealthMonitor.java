@@ -116,10 +116,13 @@ public final class HealthMonitor {
         return servingMs < COLD_MS ? HealthReport.Phase.COLD : HealthReport.Phase.WARM;
     }
 
-    /// Without the quorum, this node does not know who is still fenced.
+    /// Without the quorum, this node does not know who is still fenced. A node that is fenced because it loses
+    /// packets must not return with a clean record.
     private SortedSet<Integer> peersToProbe(ClusterImage image) {
         var peers = new TreeSet<Integer>();
-        for (var node : image.nodes()) if (!node.isFenced() || !report.hasQuorum()) peers.add(node.id());
+        for (var node : image.nodes())
+            if (!node.isFenced() || !report.hasQuorum() || observations.isHeard(node.id(), nowMs()))
+                peers.add(node.id());
         peers.remove(context.nodeId());
         return peers;
     }

@@ -50,6 +50,12 @@ public final class Observations {
                 .map(Received::report);
     }
 
+    /// Whether a report of the node has arrived in the last few seconds.
+    public boolean isHeard(int node, long nowMs) {
+        var last = received.get(node);
+        return last != null && nowMs - last.atMs() <= RECOVERY_MS;
+    }
+
     /// Whether several nodes have just said that they have no quorum, and cannot reach `controller`.
     public boolean isMissed(int controller, long nowMs) {
         return received.values().stream()

@@ -96,6 +96,8 @@ final class SicknessRun {
     private void runEpisode(Sickness sickness) {
         if (sickness == Sickness.LOSSY_LINKS) runFor((int) Math.max(0, lastStartMs + COLD_MS - nowMs()));
         runFor(SETTLE_MS + random.nextInt(1_000));
+        // TCP backs off, so a node may be demoted just after its fault has ended
+        await("A5", "all nodes are active and in sync before the next fault", this::isWhole);
         var sick = pick(nodes);
         var other = pick(nodes.stream().filter(node -> node != sick).toList());
         var name = "%s of node %d of %d%s"
