@@ -145,6 +145,7 @@ class LinkRegressionTest {
         sites.runFor(3_000);
         assertEquals(List.of("copied"), mirror.read("t", 0));
         mirror.restart();
+        sites.untilEquals(2L, () -> mirror.startOffset("t", 0));
         sites.untilEquals(List.of("later"), () -> mirror.read("t", 0));
     }
 
