@@ -117,7 +117,7 @@ public final class HealthMonitor {
     }
 
     /// Without the quorum, this node does not know who is still fenced. A node that is fenced because it loses
-    /// packets must not return with a clean record.
+    /// packets is still probed, so that its late answers count when it returns.
     private SortedSet<Integer> peersToProbe(ClusterImage image) {
         var peers = new TreeSet<Integer>();
         for (var node : image.nodes())
@@ -179,8 +179,8 @@ public final class HealthMonitor {
     }
 
     /// Whether other nodes run, but cannot send this node their heartbeats.
-    boolean isMissed() {
-        return observations.isMissed(context.nodeId(), nowMs());
+    boolean isUnreachableController() {
+        return observations.isUnreachableController(context.nodeId(), nowMs());
     }
 
     /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it loses.

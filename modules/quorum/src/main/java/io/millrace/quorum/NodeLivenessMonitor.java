@@ -228,14 +228,14 @@ final class NodeLivenessMonitor {
         return sickRounds > 0 || !canWrite || !VoterSelection.isCandidate(metadataCache.newest(), self);
     }
 
-    /// Demotes the nodes of `plan`, after it has made room by reinstating all others.
+    /// Demotes the nodes of `plan`. All others are reinstated first, since only a minority can be demoted.
     ///
     /// @param plan the evidence, by node id
-    /// @param isMissed see [HealthMonitor#isMissed]
-    void applyDemotions(Map<Integer, String> plan, boolean isMissed) {
+    /// @param isUnreachableController see [HealthMonitor#isUnreachableController]
+    void applyDemotions(Map<Integer, String> plan, boolean isUnreachableController) {
         sickRounds = plan.containsKey(self) ? sickRounds + 1 : 0;
         // it may be this node's fault that it has heard nobody
-        if (sickRounds == 1 || isMissed) sessions = new NodeSessions(sessionTimeout);
+        if (sickRounds == 1 || isUnreachableController) sessions = new NodeSessions(sessionTimeout);
         if (sickRounds > 0 && sickRounds <= HANDOVER_ROUNDS) return;
         var undecided = metadataCache.newest().nodes().stream()
                 .filter(node ->

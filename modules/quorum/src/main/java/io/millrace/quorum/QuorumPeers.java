@@ -317,7 +317,7 @@ public final class QuorumPeers {
     }
 
     private void onDemotionPlan(Map<Integer, String> plan) {
-        if (livenessMonitor != null) livenessMonitor.applyDemotions(plan, health.isMissed());
+        if (livenessMonitor != null) livenessMonitor.applyDemotions(plan, health.isUnreachableController());
         handOverIfUnfit();
     }
 

@@ -208,14 +208,14 @@ public final class Shard {
         if (slot == null) return Promise.completed(new LookupResult.Unavailable(lookupError(topic, index)));
         if (slot.partition != null) slot.partition.usage().onUsed();
         lifecycle.open(slot);
-        if (slot.isLogOnFileThread() && hasGivenWay(slot.id))
+        if (slot.isLogOnFileThread() && hasHandedOver(slot.id))
             return Promise.completed(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
         return slot.whenOpen();
     }
 
     /// Whether this node has resigned, and another node leads the partition. Then no client should wait for this
     /// disk, which may take seconds to truncate the log.
-    private boolean hasGivenWay(PartitionId id) {
+    private boolean hasHandedOver(PartitionId id) {
         return image.node(context.nodeId())
                         .filter(node -> node.state() == NodeState.RESIGNED)
                         .isPresent()

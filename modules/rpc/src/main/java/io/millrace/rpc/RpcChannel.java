@@ -47,7 +47,7 @@ public final class RpcChannel implements AutoCloseable {
     private final Loop loop;
     private @Nullable RpcConnection connection;
     private @Nullable PushListener pushListener;
-    private @Nullable BooleanSupplier isHopeless;
+    private @Nullable BooleanSupplier shouldGiveUp;
     private boolean closed;
 
     RpcChannel(RpcChannelFactory factory, Target target, String purpose, Loop loop) {
@@ -110,7 +110,7 @@ public final class RpcChannel implements AutoCloseable {
     /// Lets requests fail before their timeout, with [FailureKind#CONNECTION_LOST], if responses stay away while
     /// `condition` holds. Call this before the first request.
     public RpcChannel givingUpWhen(BooleanSupplier condition) {
-        isHopeless = condition;
+        shouldGiveUp = condition;
         return this;
     }
 
@@ -141,7 +141,7 @@ public final class RpcChannel implements AutoCloseable {
         } else {
             current.enqueue(request, timeout);
         }
-        if (connection != null && isHopeless != null) connection.watch(isHopeless);
+        if (connection != null && shouldGiveUp != null) connection.watch(shouldGiveUp);
     }
 
     /// Sends a one-way message that is encoded already.

@@ -119,7 +119,7 @@ final class RpcConnection implements DialHandler {
     }
 
     /// See [RpcChannel#givingUpWhen]. Lasts while requests are pending.
-    void watch(BooleanSupplier isHopeless) {
+    void watch(BooleanSupplier shouldGiveUp) {
         if (isWatched || pendingRequests.isEmpty()) return;
         isWatched = true;
         int awaited = pendingRequests.element().correlationId();
@@ -127,9 +127,9 @@ final class RpcConnection implements DialHandler {
             isWatched = false;
             boolean isStuck =
                     !pendingRequests.isEmpty() && pendingRequests.element().correlationId() == awaited;
-            if (isStuck && isHopeless.getAsBoolean())
+            if (isStuck && shouldGiveUp.getAsBoolean())
                 close(new Failed(FailureKind.CONNECTION_LOST, address + " is out of reach"));
-            else watch(isHopeless);
+            else watch(shouldGiveUp);
         });
     }
 

@@ -43,7 +43,7 @@ public record HealthReport(
 
     private static final List<Phase> PHASES = List.of(Phase.values());
 
-    boolean misses(int controller) {
+    boolean hasLostController(int controller) {
         return !hasQuorum && unreachable.contains(controller);
     }
 

@@ -57,9 +57,9 @@ public final class Observations {
     }
 
     /// Whether several nodes have just said that they have no quorum, and cannot reach `controller`.
-    public boolean isMissed(int controller, long nowMs) {
+    public boolean isUnreachableController(int controller, long nowMs) {
         return received.values().stream()
-                        .filter(last -> last.isCurrent(nowMs) && last.report().misses(controller))
+                        .filter(last -> last.isCurrent(nowMs) && last.report().hasLostController(controller))
                         .count()
                 > 1;
     }
@@ -69,7 +69,7 @@ public final class Observations {
         return received.keySet().stream()
                 .filter(id -> image.node(id).filter(Node::isFenced).isPresent())
                 .filter(id -> report(id, nowMs)
-                        .filter(report -> report.misses(controller)
+                        .filter(report -> report.hasLostController(controller)
                                 && !report.unreachable().contains(self))
                         .isPresent())
                 .toList();
