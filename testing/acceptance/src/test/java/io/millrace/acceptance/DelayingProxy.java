@@ -19,8 +19,6 @@ final class DelayingProxy implements AutoCloseable {
     /// For each direction of a connection; then the proxy stops reading.
     private static final int MAX_CHUNKS = 1_024;
 
-    private static final Duration HOLD_INTERVAL = Duration.ofMillis(50);
-
     /// @param bytes empty at the end of the stream
     private record Chunk(long dueNs, ByteBuffer bytes) {}
 
@@ -30,8 +28,8 @@ final class DelayingProxy implements AutoCloseable {
     /// Set by the test, and read by the threads of new connections.
     private volatile int target;
 
-    /// Set by the test, and read by the threads of all connections.
-    private volatile IntPredicate isHeld = _ -> false;
+    /// Set by the test, and read by the threads of all connections. Guarded by `this`.
+    private IntPredicate isHeld = _ -> false;
 
     DelayingProxy(Duration roundTrip) throws IOException {
         listener = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
@@ -49,8 +47,13 @@ final class DelayingProxy implements AutoCloseable {
     }
 
     /// Holds back the bytes of the connections from these ports, as a line does that drops all packets.
-    void hold(IntPredicate clientPorts) {
+    synchronized void hold(IntPredicate clientPorts) {
         isHeld = clientPorts;
+        notifyAll();
+    }
+
+    private synchronized void awaitRelease(int clientPort) throws InterruptedException {
+        while (isHeld.test(clientPort)) wait();
     }
 
     /// A listener for a broker that advertises this proxy.
@@ -87,7 +90,7 @@ final class DelayingProxy implements AutoCloseable {
             to.setTcpNoDelay(true);
             for (var chunk = line.take(); chunk.bytes().hasRemaining(); chunk = line.take()) {
                 Thread.sleep(Duration.ofNanos(chunk.dueNs() - System.nanoTime()));
-                while (isHeld.test(clientPort) && !listener.isClosed()) Thread.sleep(HOLD_INTERVAL);
+                awaitRelease(clientPort);
                 Channels.newChannel(to.getOutputStream()).write(chunk.bytes());
             }
         } catch (IOException | InterruptedException _) {
@@ -120,5 +123,6 @@ final class DelayingProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
+        hold(_ -> false);
     }
 }
