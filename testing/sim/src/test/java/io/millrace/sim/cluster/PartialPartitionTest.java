@@ -1,8 +1,13 @@
 package io.millrace.sim.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Some nodes lose their links to each other.
 class PartialPartitionTest {
@@ -39,6 +44,20 @@ class PartialPartitionTest {
                 "node 1 keeps its clients",
                 8_000,
                 () -> !quorum.peers().health().isCutOff());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSettingDecidesWhetherNodesAreDemotedAndSendClientsElsewhere(boolean isEnabled) {
+        var settings = TestCluster.settings(3, Map.of("cluster.demotion.enable", String.valueOf(isEnabled)));
+        var cluster = new TestCluster(3, 1, 1, settings, null);
+        var health = TestCluster.process(cluster.node(3)).quorum().peers().health();
+        cut(cluster, 2, 3);
+        cluster.runFor("node 3 has the quorum", 8_000, () -> !health.isCutOff());
+        assertEquals(isEnabled, cluster.registration(3).isDemoted());
+        cut(cluster, 1, 3);
+        cluster.runFor("node 1 serves", 5_000, () -> cluster.registration(1).isActive());
+        assertEquals(isEnabled, health.isCutOff());
     }
 
     private static void cut(TestCluster cluster, int one, int other) {
