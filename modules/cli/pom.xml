@@ -18,6 +18,8 @@
     <dependency><groupId>io.millrace</groupId><artifactId>json</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>registry</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
-    <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>net</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>

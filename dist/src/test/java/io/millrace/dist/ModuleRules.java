@@ -72,14 +72,23 @@ final class ModuleRules {
             Map.entry("net", Set.of("wire")),
             Map.entry("rpc", Set.of("disk", "logdir", "log", "metadata", "coordinator")),
             Map.entry("replica", Set.of("coordinator")),
-            Map.entry("quorum", Set.of("disk", "logdir", "log")),
+            Map.entry("quorum", Set.of("logdir", "log")),
             Map.entry("http", Set.of("disk", "logdir", "log", "replica")),
             Map.entry("client", without(LAYERS.keySet(), Set.of("model", "config", "wire", "metadata"))),
             Map.entry(
                     "cli",
                     without(
                             LAYERS.keySet(),
-                            Set.of("model", "config", "wire", "json", "certificate", "registry", "client"))),
+                            Set.of(
+                                    "model",
+                                    "config",
+                                    "wire",
+                                    "json",
+                                    "certificate",
+                                    "disk",
+                                    "logdir",
+                                    "registry",
+                                    "client"))),
             Map.entry("sim", Set.of("http", "cli")),
             Map.entry("dist", without(LAYERS.keySet(), Set.of("dist"))));
 

@@ -10,7 +10,6 @@ import java.util.List;
 public final class AtomicTextFile {
 
     public static final String TEMPORARY_SUFFIX = ".tmp";
-    public static final String BACKUP_SUFFIX = ".backup";
 
     private static final int MAX_BYTES = 64 << 20;
 
@@ -46,10 +45,20 @@ public final class AtomicTextFile {
     /// Replaces the file atomically, and waits until it is on the disk. After a crash the file has either the
     /// old text or the new one.
     public static void replace(Disk disk, Path path, String text) throws IOException {
+        replace(disk, path, StandardCharsets.UTF_8.encode(text));
+    }
+
+    /// The same for a file that only its owner may read.
+    public static void replacePrivate(Disk disk, Path path, byte[] content) throws IOException {
+        disk.createPrivate(path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX));
+        replace(disk, path, ByteBuffer.wrap(content));
+    }
+
+    private static void replace(Disk disk, Path path, ByteBuffer content) throws IOException {
         var temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
         try (var file = disk.openToAppend(temporary)) {
             file.truncate(0);
-            file.append(new ByteBuffer[] {StandardCharsets.UTF_8.encode(text)}, 1);
+            file.append(new ByteBuffer[] {content}, 1);
             file.sync();
         }
         disk.rename(temporary, path);
@@ -63,10 +72,5 @@ public final class AtomicTextFile {
             file.truncate(0);
             file.append(new ByteBuffer[] {bytes}, 1);
         }
-    }
-
-    /// The backup of a file whose content cannot be derived from other files.
-    public static Path backupOf(Path path) {
-        return path.resolveSibling(path.getFileName() + BACKUP_SUFFIX);
     }
 }

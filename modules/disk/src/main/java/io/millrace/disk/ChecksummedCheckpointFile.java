@@ -50,21 +50,6 @@ public final class ChecksummedCheckpointFile {
         }
     }
 
-    /// Writes the backup of a file again unless it has these entries. A full disk leaves it as it is.
-    public static void repairBackup(Disk disk, Path path, int fieldCount, List<String[]> entries) throws IOException {
-        var backup = AtomicTextFile.backupOf(path);
-        var stored = readIfIntact(disk, backup, fieldCount);
-        if (stored.isPresent() && Arrays.deepEquals(stored.get().toArray(), entries.toArray())) return;
-        try {
-            replace(
-                    disk,
-                    backup,
-                    entries.stream().map(fields -> String.join(" ", fields)).toList());
-        } catch (DiskFullException e) {
-            LOG.warn("{} has no backup until it is written again: {}", path, e.getMessage());
-        }
-    }
-
     /// Replaces the file atomically, and waits until it is on the disk.
     public static void replace(Disk disk, Path path, Collection<String> lines) throws IOException {
         CheckpointFile.write(disk, path, withChecksums(lines));

@@ -2,6 +2,7 @@ package io.millrace.disk;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +30,12 @@ public interface Disk {
     /// Opens a file for appending and reading; creates it when it does not exist.
     DiskFile openToAppend(Path file) throws IOException;
 
+    /// Creates an empty file in place of any other. Only its owner may read it, if the system has permissions.
+    default void createPrivate(Path file) throws IOException {
+        delete(file);
+        openToAppend(file).close();
+    }
+
     /// Whether there is a file or directory at `path`. True also if the system cannot tell, for example for lack
     /// of permission: then the next access reports the reason, and nothing is taken for missing.
     boolean exists(Path path);
@@ -47,6 +54,16 @@ public interface Disk {
 
     /// Deletes a file or an empty directory; does nothing when it does not exist.
     void delete(Path path) throws IOException;
+
+    /// Deletes a directory with all that is below it; does nothing when it does not exist. Follows no links.
+    default void deleteTree(Path root) throws IOException {
+        try {
+            delete(root);
+        } catch (DirectoryNotEmptyException _) {
+            for (var name : list(root)) deleteTree(root.resolve(name));
+            delete(root);
+        }
+    }
 
     /// Like [#delete], but the space of a large file is freed in the background, which takes at least twice as
     /// long. Freeing it at once can delay the syncs of other files for all that time.

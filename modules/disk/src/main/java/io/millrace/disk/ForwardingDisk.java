@@ -40,6 +40,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void createPrivate(Path file) throws IOException {
+        disk.createPrivate(file);
+    }
+
+    @Override
     public boolean exists(Path path) {
         return disk.exists(path);
     }

@@ -5,14 +5,14 @@
 ///
 /// - **Responsible for** files, directories, syncs, free space, open files, the page cache, uptime.
 /// - **Not responsible for** records, offsets, partitions.
-/// - **Used by** `logdir` and `log`, and by modules in higher layers that pass on a [FileSlice].
+/// - **Used by** `logdir` and `log`, and by modules in higher layers that store small files or pass on a [FileSlice].
 /// - **Thread** every type is thread-safe unless it says otherwise. Blocking calls run on the threads of
 ///   [FileIoExecutor].
 ///
 /// Types by topic:
 ///
 /// - Files: [Disk], [LocalDisk], [DiskFile], [DirectFile], [AtomicTextFile], [CheckpointFile],
-///   [ChecksummedCheckpointFile], [GradualDeletion].
+///   [ChecksummedCheckpointFile], [RedundantFile], [EditableFile], [GradualDeletion].
 /// - System calls without a Java API: [CLibrary], [ParallelSync], [LinuxPageCache], [UnlinkedFile], [SystemCalls],
 ///   [SyncQueue], [KernelSync], [Sendfile].
 /// - Sending and caching: [PinnedFile], [FileSlice], [OpenFileLimit], [OpenFileCache], [PageCacheResidency].

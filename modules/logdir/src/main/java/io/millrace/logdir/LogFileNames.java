@@ -1,7 +1,10 @@
 package io.millrace.logdir;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 
 /// The names of the files in a partition directory; the same as in Kafka where Kafka has such a file.
 public final class LogFileNames {
@@ -44,6 +47,13 @@ public final class LogFileNames {
     public static Path of(Path dir, long offset, String suffix) {
         var digits = Long.toString(offset); // no String.format: this runs in every commit
         return dir.resolve("0".repeat(OFFSET_DIGITS - digits.length()) + digits + suffix);
+    }
+
+    /// The offsets of those names that have this suffix.
+    public static NavigableSet<Long> offsetsOf(List<String> names, String suffix) {
+        var offsets = new TreeSet<Long>();
+        for (var name : names) parseOffset(name, suffix).ifPresent(offsets::add);
+        return offsets;
     }
 
     /// The offset in a file name with this suffix; empty when it is not such a name.

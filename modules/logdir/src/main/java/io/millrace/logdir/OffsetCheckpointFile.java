@@ -1,9 +1,7 @@
 package io.millrace.logdir;
 
-import io.millrace.disk.AtomicTextFile;
-import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
-import io.millrace.disk.TransientDiskException;
+import io.millrace.disk.RedundantFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -26,8 +24,7 @@ final class OffsetCheckpointFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpointFile.class);
 
-    private final Disk disk;
-    private final Path file;
+    private final RedundantFile<SealedCheckpoint> file;
     private final DormantCheckpoint dormant;
     private final int column;
     private final Map<PartitionName, Long> offsets = new HashMap<>();
@@ -54,45 +51,18 @@ final class OffsetCheckpointFile {
     /// Reads the file or its backup. If both are missing or corrupt, there are no offsets.
     ///
     /// @param column which offset of a [DormantEntry] belongs to this file
-    OffsetCheckpointFile(Disk disk, Path file, DormantCheckpoint dormant, int column) throws IOException {
+    OffsetCheckpointFile(Disk disk, Path path, DormantCheckpoint dormant, int column) throws IOException {
         this.dormant = dormant;
         this.column = column;
-        this.disk = disk;
-        this.file = file;
-        var stored = readIfIntact(file);
-        var backup = readIfIntact(AtomicTextFile.backupOf(file));
-        boolean isBackupLater = backup.sequence() > stored.sequence();
-        if (isBackupLater) LOG.warn("{} is missing, corrupt or out of date: its backup is used", file);
-        var latest = isBackupLater ? backup : stored;
-        wasCorrupt = latest.equals(SealedCheckpoint.NONE) && disk.exists(file);
-        needsRepair = !stored.equals(backup);
-        sequence = Math.max(0, latest.sequence());
-        offsets.putAll(parse(latest));
+        this.file = SealedCheckpoint.at(disk, path);
+        var copies = file.read();
+        var failure = copies.failure();
+        if (failure != null) LOG.warn("{} cannot be used: {}", path, failure.getMessage());
+        wasCorrupt = failure != null;
+        needsRepair = !copies.agree();
+        sequence = copies.latest().map(SealedCheckpoint::sequence).orElse(0L);
+        offsets.putAll(copies.latest().map(SealedCheckpoint::offsets).orElse(Map.of()));
         writtenOffsets.putAll(offsets);
-    }
-
-    private SealedCheckpoint readIfIntact(Path path) throws TransientDiskException {
-        try {
-            var checkpoint = SealedCheckpoint.read(disk, path);
-            parse(checkpoint); // earlier releases wrote no checksum
-            return checkpoint;
-        } catch (TransientDiskException e) {
-            throw e;
-        } catch (IOException e) {
-            LOG.warn("{} cannot be used: {}", path, e.getMessage());
-            return SealedCheckpoint.NONE;
-        }
-    }
-
-    private Map<PartitionName, Long> parse(SealedCheckpoint checkpoint) throws IOException {
-        var parsed = new HashMap<PartitionName, Long>();
-        for (var line : checkpoint.lines()) {
-            var fields = line.split(" ", -1);
-            var name = PartitionName.of(fields[0], fields[1])
-                    .orElseThrow(() -> new IOException("invalid partition in '%s'".formatted(line)));
-            parsed.put(name, CheckpointFile.parseNumber(file, fields[2]));
-        }
-        return parsed;
     }
 
     boolean needsRepair() {
@@ -169,10 +139,7 @@ final class OffsetCheckpointFile {
     void write() throws IOException {
         var newOffsets = new TreeMap<>(writtenOffsets);
         apply(changesInWrite, newOffsets);
-        var lines = newOffsets.entrySet().stream()
-                .map(entry -> entry.getKey().topic() + " " + entry.getKey().partition() + " " + entry.getValue())
-                .toList();
-        new SealedCheckpoint(++sequence, lines).write(disk, file);
+        file.write(new SealedCheckpoint(++sequence, newOffsets));
         apply(changesInWrite, writtenOffsets);
     }
 

@@ -36,11 +36,11 @@ public final class OffsetCheckpoints {
     public static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     public static final String START_OFFSETS = "log-start-offset-checkpoint";
     public static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
-    static final String DURABLE_POINTS = "durable-offset-checkpoint";
+    public static final String DURABLE_POINTS = "durable-offset-checkpoint";
     static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
     static final String PURGE_OFFSETS = "purge-offset-checkpoint";
 
-    static final String DORMANT_OFFSETS = "dormant-offset-checkpoint";
+    public static final String DORMANT_OFFSETS = "dormant-offset-checkpoint";
 
     private static final long WRITE_DELAY_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoints.class);

@@ -14,6 +14,7 @@ import io.millrace.disk.DiskSpace;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.disk.MemoryDisk;
+import io.millrace.disk.RedundantFile;
 import io.millrace.disk.TestClock;
 import io.millrace.model.OffsetRange;
 import java.io.IOException;
@@ -111,7 +112,7 @@ class DormantCheckpointTest {
     void anyDamageToOneFileIsRepairedFromTheOther() throws IOException {
         goDormant(3);
         goDormant(4);
-        for (var file : List.of(FILE, AtomicTextFile.backupOf(FILE))) {
+        for (var file : List.of(FILE, RedundantFile.backupOf(FILE))) {
             for (int at = 0; at < disk.sizeBytes(file); at++) {
                 var bytes = disk.bytes(file).clone();
                 bytes[at] ^= 1;
@@ -119,7 +120,7 @@ class DormantCheckpointTest {
                 open();
                 assertEquals(4, checkpoints.startOffset(ORDERS));
                 checkpoints.write();
-                assertArrayEquals(disk.bytes(FILE), disk.bytes(AtomicTextFile.backupOf(FILE)));
+                assertArrayEquals(disk.bytes(FILE), disk.bytes(RedundantFile.backupOf(FILE)));
             }
         }
     }

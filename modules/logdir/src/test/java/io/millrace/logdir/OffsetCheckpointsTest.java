@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.disk.MemoryDisk;
+import io.millrace.disk.RedundantFile;
 import io.millrace.disk.TestClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +126,7 @@ class OffsetCheckpointsTest {
         checkpoints.setHighWatermark(ORDERS, 1000);
         checkpoints.write();
         var file = DIR.resolve(OffsetCheckpoints.HIGH_WATERMARKS);
-        for (var path : List.of(file, AtomicTextFile.backupOf(file))) {
+        for (var path : List.of(file, RedundantFile.backupOf(file))) {
             var intact = disk.bytes(path);
             for (int bit = 0; bit < 8 * intact.length; bit++) {
                 var flipped = intact.clone();

@@ -1,8 +1,8 @@
 package io.millrace.node;
 
+import io.millrace.disk.LocalDisk;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.restore.RestoreOptions;
-import io.millrace.node.startup.RecursiveDelete;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import java.io.IOException;
@@ -28,7 +28,7 @@ final class AotTraining {
                 startAndStop(dataDir); // with an empty directory
                 startAndStop(dataDir); // with existing data
             } finally {
-                RecursiveDelete.deleteAll(dataDir);
+                new LocalDisk().deleteTree(dataDir);
             }
         } catch (IOException e) {
             throw new StartupException("the training run failed: " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.millrace.node;
 
+import io.millrace.disk.LocalDisk;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.ClusterKeyFile;
@@ -19,7 +20,7 @@ final class ClusterFiles {
         try {
             ClusterKeyFile.repair(dataDir, joinOptions.key().isPresent());
             PeerAddressFile.repair(dataDir.resolve(DataDirSetup.ADDRESS_FILE));
-            Generation.repair(dataDir);
+            Generation.repair(new LocalDisk(), dataDir);
         } catch (IOException e) {
             throw DataDirSetup.startupException(dataDir, e);
         }

@@ -63,7 +63,7 @@ record NodeFiles(NodeConfig config, NodeIdentity identity, LocalDisk disk) {
 
     int generation() throws StartupException {
         try {
-            return Generation.read(config.dataDir()).number();
+            return Generation.read(new LocalDisk(), config.dataDir()).number();
         } catch (IOException e) {
             throw StartupException.of(
                     "cannot read the data directory %s: %s".formatted(config.dataDir(), e.getMessage()));

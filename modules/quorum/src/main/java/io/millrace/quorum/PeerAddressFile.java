@@ -1,5 +1,7 @@
 package io.millrace.quorum;
 
+import io.millrace.disk.EditableFile;
+import io.millrace.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -59,8 +61,9 @@ public final class PeerAddressFile implements AutoCloseable {
     /// Restores the file from its backup if it is damaged. An address that was corrected by hand stays, however
     /// small the change is.
     public static void repair(Path file) throws IOException {
-        var backedUp = new BackedUpFile(file);
-        if (!backedUp.isEdited() || !isValid(Files.readAllBytes(file))) backedUp.repair(PeerAddressFile::isValid);
+        var disk = new LocalDisk();
+        if (!EditableFile.isEdited(disk, file) || !isValid(Files.readAllBytes(file)))
+            EditableFile.at(disk, file, PeerAddressFile::isValid).repair();
     }
 
     private static boolean isValid(byte[] content) {
@@ -85,7 +88,7 @@ public final class PeerAddressFile implements AutoCloseable {
         var text = latestText;
         if (isClosed || text.equals(writtenText)) return;
         try {
-            new BackedUpFile(file).write(text);
+            EditableFile.replace(new LocalDisk(), file, text);
             writtenText = text;
         } catch (IOException e) {
             LOG.warn(

@@ -1,105 +1,77 @@
 package io.millrace.cli.logs;
 
+import io.millrace.disk.Disk;
+import io.millrace.disk.LocalDisk;
+import io.millrace.logdir.JournalFile;
+import io.millrace.logdir.OffsetCheckpoints;
+import io.millrace.logdir.SealedCheckpoint;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
-/// Reads a partition's offsets from the checkpoint files in the broker's data directory.
+/// Reads the offsets of partitions from the checkpoint files in a broker's data directory, and from their backups.
 final class CheckpointedOffsets {
 
-    private static final String START_OFFSETS_FILE = "log-start-offset-checkpoint";
-    private static final String DURABLE_OFFSETS_FILE = "durable-offset-checkpoint";
-    private static final String RECOVERY_POINTS_FILE = "recovery-point-offset-checkpoint";
+    private final Disk disk = new LocalDisk();
+    private final Path data;
+    private long modifiedMs = -1;
+    private Map<String, Long> startOffsets = Map.of();
+    private Map<String, Long> durableEnds = Map.of();
+    private boolean areDurableEndsLost;
 
-    private static final String DORMANT_OFFSETS_FILE = "dormant-offset-checkpoint";
-
-    /// Which field of a line in [#DORMANT_OFFSETS_FILE] stands for each of the other files.
-    private static final Map<String, Integer> DORMANT_FIELDS =
-            Map.of(START_OFFSETS_FILE, 2, DURABLE_OFFSETS_FILE, 3, RECOVERY_POINTS_FILE, 5);
-
-    /// The topic and the partition with which a line begins.
-    private static final Pattern ENTRY = Pattern.compile("([\\w.-]+) (\\d+) ");
-
-    private CheckpointedOffsets() {}
+    CheckpointedOffsets(Path data) {
+        this.data = data;
+    }
 
     /// The log start offset. Records before it are deleted, though segments may still contain some of them. 0 if
     /// there is no checkpoint.
-    static long startOffset(Path partition) throws IOException {
-        return read(partition, START_OFFSETS_FILE);
+    long startOffset(String partition) throws IOException {
+        refresh();
+        return startOffsets.getOrDefault(partition, 0L);
     }
 
     /// Records before this offset were reported as durable. A broker quarantines damage before it, and truncates
     /// incomplete batches after it. 0 if there is no checkpoint.
-    static long durableEnd(Path partition) throws IOException {
-        return Math.max(read(partition, DURABLE_OFFSETS_FILE), read(partition, RECOVERY_POINTS_FILE));
+    long durableEnd(String partition) throws IOException {
+        refresh();
+        return durableEnds.getOrDefault(partition, 0L);
     }
 
-    /// Whether the checkpoints of a data directory say that one of these partitions has had records, or are too
-    /// damaged to tell.
-    static boolean mayHaveRecords(Path data, Predicate<String> partitions) throws IOException {
-        for (var file : List.of(data.resolve(DURABLE_OFFSETS_FILE), data.resolve(RECOVERY_POINTS_FILE))) {
-            if (Files.notExists(file)) continue;
-            try {
-                for (var fields : CheckpointFile.read(file, 3))
-                    if (partitions.test(fields.get(0) + "-" + fields.get(1)) && Long.parseLong(fields.get(2)) > 0)
-                        return true;
-            } catch (CharacterCodingException | IllegalArgumentException _) {
-                return true;
-            }
-        }
-        var dormant = data.resolve(DORMANT_OFFSETS_FILE);
-        if (Files.notExists(dormant)) return false;
-        for (var line : Files.readAllLines(dormant, StandardCharsets.ISO_8859_1)) {
-            var entry = ENTRY.matcher(line);
-            if (!entry.lookingAt()) continue;
-            var name = entry.group(1) + "-" + entry.group(2);
-            if (partitions.test(name) && durableEnd(data.resolve(name)) > 0) return true;
-        }
-        return false;
+    /// Whether one of these partitions has had records, or the checkpoints are too damaged to tell.
+    boolean mayHaveRecords(Predicate<String> partitions) throws IOException {
+        refresh();
+        return areDurableEndsLost
+                || durableEnds.entrySet().stream().anyMatch(end -> end.getValue() > 0 && partitions.test(end.getKey()));
     }
 
-    private static long read(Path partition, String file) throws IOException {
-        var directory = partition.toAbsolutePath().normalize();
-        var data = directory.getParent();
-        if (data == null) return 0;
-        var name = directory.getFileName().toString();
-        try {
-            for (var fields : CheckpointFile.read(data.resolve(file), 3)) {
-                if (name.equals(fields.get(0) + "-" + fields.get(1))) return Math.max(0, Long.parseLong(fields.get(2)));
-            }
-        } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException _) {
-            // Treated as missing, as the broker does.
-        }
-        return readDormant(data.resolve(DORMANT_OFFSETS_FILE), name, Objects.requireNonNull(DORMANT_FIELDS.get(file)));
+    /// A running broker changes the time of the directory whenever it replaces a checkpoint.
+    private void refresh() throws IOException {
+        if (modifiedMs == disk.modifiedMs(data)) return;
+        modifiedMs = disk.modifiedMs(data);
+        var journal = new JournalFile(disk, data.resolve(OffsetCheckpoints.DORMANT_OFFSETS));
+        var dormant = journal.read();
+        startOffsets = read(OffsetCheckpoints.START_OFFSETS, dormant, 2);
+        areDurableEndsLost = journal.wasCorrupt();
+        durableEnds = read(OffsetCheckpoints.DURABLE_POINTS, dormant, 3);
+        read(OffsetCheckpoints.RECOVERY_POINTS, dormant, 5)
+                .forEach((name, point) -> durableEnds.merge(name, point, Math::max));
     }
 
-    /// The last intact line of a partition counts. If it has no offsets, the partition was deleted.
-    private static long readDormant(Path file, String name, int field) throws IOException {
-        if (Files.notExists(file)) return 0;
-        var prefix = name.replaceFirst("-(\\d+)$", " $1 ");
-        try (var lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.startsWith(prefix) && isIntact(line))
-                    .reduce((_, later) -> later)
-                    .map(line -> line.split(" ", -1))
-                    .filter(fields -> fields.length > field + 1)
-                    .map(fields -> Math.max(0, Long.parseLong(fields[field])))
-                    .orElse(0L);
+    /// @param field which field of the lines of dormant logs stands for `file`; a deleted partition has none
+    private Map<String, Long> read(String file, List<String> dormant, int field) throws IOException {
+        var offsets = new HashMap<String, Long>();
+        for (var line : dormant) {
+            var fields = line.split(" ", -1);
+            long offset = fields.length > field ? Long.parseLong(fields[field]) : 0;
+            offsets.put(fields[0] + "-" + fields[1], Math.max(0, offset));
         }
-    }
-
-    private static boolean isIntact(String line) {
-        int end = line.lastIndexOf(' ');
-        var checksum = new CRC32C();
-        checksum.update(line.getBytes(StandardCharsets.ISO_8859_1), 0, end);
-        return line.substring(end + 1).equals(Long.toHexString(checksum.getValue()));
+        var copies = SealedCheckpoint.at(disk, data.resolve(file)).read();
+        areDurableEndsLost |= copies.failure() != null;
+        var stored = copies.latest().map(SealedCheckpoint::offsets).orElse(Map.of());
+        stored.forEach((name, offset) -> offsets.put(name.directoryName(), offset));
+        return offsets;
     }
 }

@@ -23,7 +23,7 @@ final class EmptyReplicas {
         var replicas = ServiceLoader.load(StoredReplicas.class).findFirst().orElseThrow();
         try {
             if (replicas.namesIn(data.toString()).stream().noneMatch(names)) return false;
-            if (!CheckpointedOffsets.mayHaveRecords(data, names)) return true;
+            if (!new CheckpointedOffsets(data).mayHaveRecords(names)) return true;
         } catch (IOException e) {
             throw new CommandException(
                     ExitCode.NOT_FOUND,

@@ -12,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,6 +51,7 @@ final class LogVerify extends CliCommand {
     private long checkedBytes;
     private long lastProgressNs = System.nanoTime();
     private long omittedFindings;
+    private final Map<Path, CheckpointedOffsets> offsets = new HashMap<>();
 
     @Override
     public int run() throws Exception {
@@ -80,7 +83,8 @@ final class LogVerify extends CliCommand {
     private PartitionCheck.Result check(PartitionDir partition, List<Finding> all)
             throws CommandException, IOException {
         if (partition.segments().isEmpty()) note(partition.emptyNote());
-        var check = new PartitionCheck(partition, withRecords);
+        var data = partition.path().toAbsolutePath().resolve("..").normalize();
+        var check = new PartitionCheck(partition, offsets.computeIfAbsent(data, CheckpointedOffsets::new), withRecords);
         for (var segment : partition.selected()) {
             checkedBytes += check.check(segment);
             reportProgress(partition);

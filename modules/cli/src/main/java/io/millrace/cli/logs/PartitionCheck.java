@@ -49,11 +49,12 @@ final class PartitionCheck {
     private int epoch = -1;
 
     /// @param withRecords whether to read every record
-    PartitionCheck(PartitionDir partition, boolean withRecords) throws CommandException, IOException {
+    PartitionCheck(PartitionDir partition, CheckpointedOffsets offsets, boolean withRecords)
+            throws CommandException, IOException {
         this.partition = partition;
         this.withRecords = withRecords;
-        startOffset = CheckpointedOffsets.startOffset(partition.path());
-        durableEnd = CheckpointedOffsets.durableEnd(partition.path());
+        startOffset = offsets.startOffset(partition.name());
+        durableEnd = offsets.durableEnd(partition.name());
         if (partition.segments().isEmpty()) first = 0L;
         boolean isAll = partition.selected().equals(partition.segments());
         long from = isAll ? 0 : PartitionDir.baseOffset(partition.selected().getFirst());

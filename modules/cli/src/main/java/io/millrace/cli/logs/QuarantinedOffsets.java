@@ -1,7 +1,9 @@
 package io.millrace.cli.logs;
 
+import io.millrace.disk.CheckpointFile;
+import io.millrace.disk.LocalDisk;
+import io.millrace.disk.TransientDiskException;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,12 +40,14 @@ record QuarantinedOffsets(List<Range> ranges, List<Finding> findings) {
         var file = partition.resolve(CHECKPOINT_FILE);
         var ranges = new ArrayList<Range>();
         try {
-            for (var fields : CheckpointFile.read(file, 2)) {
-                ranges.add(new Range(Long.parseLong(fields.get(0)), Long.parseLong(fields.get(1))));
+            for (var fields : CheckpointFile.read(new LocalDisk(), file, 2)) {
+                ranges.add(new Range(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
             }
         } catch (NoSuchFileException _) {
             return new QuarantinedOffsets(List.of(), List.of());
-        } catch (CharacterCodingException | IllegalArgumentException _) {
+        } catch (TransientDiskException e) {
+            throw e;
+        } catch (IOException | IllegalArgumentException _) {
             return unreadable(file);
         }
         ranges.removeIf(range -> range.end() <= first || range.first() >= end);

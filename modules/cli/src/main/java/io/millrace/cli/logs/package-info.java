@@ -7,8 +7,7 @@
 /// - Verification: [PartitionCheck], then [SegmentCheck] for each segment, [OffsetGaps], [Finding], [Severity]
 /// - Finding batches in damaged files: [SegmentScanner] (strict), [LenientBatchScanner] (for dumps),
 ///   [BatchCandidate]
-/// - A broker's other files: [PartitionDir], [IndexEntries], [CheckpointFile], [CheckpointedOffsets],
-///   [QuarantinedOffsets]
+/// - A broker's other files: [PartitionDir], [IndexEntries], [CheckpointedOffsets], [QuarantinedOffsets]
 @NullMarked
 package io.millrace.cli.logs;
 

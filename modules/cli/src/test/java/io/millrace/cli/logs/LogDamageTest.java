@@ -7,6 +7,9 @@ import io.millrace.cli.CliRun;
 import io.millrace.cli.JsonTree;
 import io.millrace.cli.SegmentWriter;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.disk.LocalDisk;
+import io.millrace.logdir.PartitionName;
+import io.millrace.logdir.SealedCheckpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -155,6 +158,15 @@ class LogDamageTest {
 
     private void writeCheckpoint(String checkpoint, long offset) throws IOException {
         Files.writeString(data.resolve(checkpoint), "0\n2\norders 1 99\norders 0 " + offset + "\n");
+    }
+
+    @Test
+    void aCheckpointWithAWrongSealIsReadFromItsBackup() throws IOException {
+        var file = data.resolve("durable-offset-checkpoint");
+        SealedCheckpoint.at(new LocalDisk(), file)
+                .write(new SealedCheckpoint(1, Map.of(new PartitionName("orders", 0), 30L)));
+        Files.writeString(file, Files.readString(file).replace(" 30", " 20"));
+        assertEquals(30, new CheckpointedOffsets(data).durableEnd("orders-0"));
     }
 
     /// An incomplete write may leave the same bytes. The checkpoints show which records were reported as durable.

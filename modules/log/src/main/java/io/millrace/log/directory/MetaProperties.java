@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.Disk;
+import io.millrace.disk.RedundantFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,13 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Kafka's `meta.properties`, version 1: the cluster and node that a log directory belongs to.
 ///
 /// People delete this file, as is common advice for Kafka, and a failing disk can leave it empty. The data would
-/// be lost with it, so there is a backup in the same directory. It is written when the cluster has accepted the
+/// be lost with it, so it is a [RedundantFile]. The backup is written when the cluster has accepted the
 /// node with this identity, and never replaced by one that contradicts it.
 ///
 /// @param identity    cluster and node
@@ -25,9 +24,6 @@ import org.slf4j.LoggerFactory;
 record MetaProperties(NodeIdentity identity, Uuid directoryId) {
 
     static final String FILE = "meta.properties";
-    static final String BACKUP_FILE = "meta.properties.backup";
-
-    private static final Logger LOG = LoggerFactory.getLogger(MetaProperties.class);
 
     private static final String VERSION = "version";
     private static final String CLUSTER = "cluster.id";
@@ -43,43 +39,39 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
     /// @throws IOException when the file is invalid, or contradicts its backup
     static Optional<MetaProperties> read(Disk disk, Path dir) throws IOException {
         var file = dir.resolve(FILE);
-        var text = readText(disk, file);
-        var backupText = readBackup(disk, dir);
-        if (backupText.isEmpty()) return disk.exists(file) ? Optional.of(parse(file, text)) : Optional.empty();
-        var backup = parse(dir.resolve(BACKUP_FILE), backupText);
-        if (isDamaged(text, backupText)) return Optional.of(backup);
-        var found = parse(file, text);
-        if (found.identity().equals(backup.identity())) return Optional.of(found);
-        throw new IOException(
-                "%s names node %d of cluster %s, but the data there belongs to node %d of cluster %s; delete this file, and the next start restores it"
-                        .formatted(
-                                file,
-                                found.identity().nodeId(),
-                                found.identity().clusterId(),
-                                backup.identity().nodeId(),
-                                backup.identity().clusterId()));
+        var text = new RedundantFile<>(disk, file, new Codec(file)).read().latestOrThrow();
+        return text.isEmpty() ? Optional.empty() : Optional.of(parse(file, text.get()));
     }
 
-    /// The text of the file without zero bytes at its end, which a power failure may leave. Empty when the file
-    /// does not exist.
-    private static String readText(Disk disk, Path file) throws IOException {
-        if (!disk.exists(file)) return "";
-        var text = StandardCharsets.ISO_8859_1
-                .decode(AtomicTextFile.readBytes(disk, file))
-                .toString();
-        int end = text.length();
-        while (end > 0 && text.charAt(end - 1) == 0) end--;
-        return text.substring(0, end);
-    }
+    private record Codec(Path path) implements RedundantFile.Codec<String> {
 
-    /// The text of the backup without its checksum. Empty when it is missing or corrupt.
-    private static String readBackup(Disk disk, Path dir) throws IOException {
-        var stored = readText(disk, dir.resolve(BACKUP_FILE));
-        int end = stored.indexOf(CHECKSUM);
-        // earlier releases wrote no checksum
-        if (end < 0) return stored.lines().count() == LINES ? stored : "";
-        var text = stored.substring(0, end);
-        return stored.equals(withChecksum(text)) ? text : "";
+        @Override
+        public String read(Disk disk, Path copy, boolean isBackup) throws IOException {
+            var stored = StandardCharsets.ISO_8859_1.decode(AtomicTextFile.readBytes(disk, copy));
+            // a power failure may leave zero bytes at the end
+            var text = stored.toString().replaceFirst("\0++\\z", "");
+            int end = text.indexOf(CHECKSUM);
+            // earlier releases wrote no checksum
+            if (!isBackup || (end < 0 && text.lines().count() == LINES)) return text;
+            if (end >= 0 && text.equals(withChecksum(text.substring(0, end)))) return text.substring(0, end);
+            throw new IOException(copy + " has a wrong checksum");
+        }
+
+        @Override
+        public void write(Disk disk, Path copy, boolean isBackup, String text) throws IOException {
+            AtomicTextFile.replace(disk, copy, isBackup ? withChecksum(text) : text);
+        }
+
+        @Override
+        public String choose(Optional<String> file, String backup) throws IOException {
+            var owner = parse(RedundantFile.backupOf(path), backup).identity();
+            if (file.isEmpty() || isDamaged(file.get(), backup)) return backup;
+            var found = parse(path, file.get()).identity();
+            if (found.equals(owner)) return file.get();
+            throw new IOException(
+                    "%s names node %d of cluster %s, but the data there belongs to node %d of cluster %s; delete this file, and the next start restores it"
+                            .formatted(path, found.nodeId(), found.clusterId(), owner.nodeId(), owner.clusterId()));
+        }
     }
 
     private static String withChecksum(String text) {
@@ -126,36 +118,24 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
         return value;
     }
 
-    /// Writes the file, which must not exist yet.
+    /// Writes the file without a backup.
     void create(Disk disk, Path dir) throws IOException {
         AtomicTextFile.replace(disk, dir.resolve(FILE), format());
     }
 
     /// The cluster has accepted this identity: restores the file if necessary, and backs it up.
     void backUp(Disk disk, Path dir) throws IOException {
+        var file = new RedundantFile<>(disk, dir.resolve(FILE), new Codec(dir.resolve(FILE)));
+        var copies = file.read();
         var text = format();
-        var backupFile = dir.resolve(BACKUP_FILE);
-        if (!readText(disk, backupFile).equals(withChecksum(text)))
-            AtomicTextFile.replace(disk, backupFile, withChecksum(text));
-        var file = dir.resolve(FILE);
-        if (!isDamaged(readText(disk, file), text)) return;
-        LOG.warn("{} was missing or damaged; it is restored from its backup", file);
-        AtomicTextFile.replace(disk, file, text);
+        // the backup of an earlier release has the text, but no checksum
+        if (!copies.backup().equals(Optional.of(text))
+                || disk.sizeBytes(RedundantFile.backupOf(file.path())) == text.length()) file.writeBackup(text);
+        if (isDamaged(copies.file().orElse(""), text)) create(disk, dir);
     }
 
     private String format() {
-        var lines = Map.of(
-                VERSION, "1",
-                CLUSTER, identity.clusterId(),
-                NODE, Integer.toString(identity.nodeId()),
-                DIRECTORY, directoryId.toString());
-        var text = new StringBuilder("#\n");
-        lines.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(line -> text.append(line.getKey())
-                        .append('=')
-                        .append(line.getValue())
-                        .append('\n'));
-        return text.toString();
+        return "#\n%s=%s\n%s=%s\n%s=%s\n%s=1\n"
+                .formatted(CLUSTER, identity.clusterId(), DIRECTORY, directoryId, NODE, identity.nodeId(), VERSION);
     }
 }

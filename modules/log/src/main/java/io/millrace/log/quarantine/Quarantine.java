@@ -1,9 +1,5 @@
 package io.millrace.log.quarantine;
 
-import io.millrace.disk.AtomicTextFile;
-import io.millrace.disk.CheckpointFile;
-import io.millrace.disk.ChecksummedCheckpointFile;
-import io.millrace.disk.TransientDiskException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.model.OffsetRange;
@@ -12,8 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The offset ranges of a log whose records were acknowledged, but are corrupt or missing on the disk. They are
 /// not served, and the offsets are not reused. The corrupt bytes are kept in files that end with
@@ -25,8 +19,6 @@ public final class Quarantine {
 
     public static final String FILE = "quarantined-offset-checkpoint";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
-
     private final PartitionDir partitionDir;
     private volatile List<OffsetRange> ranges;
 
@@ -35,38 +27,10 @@ public final class Quarantine {
         this.ranges = ranges;
     }
 
-    /// Reads the file, if it is among `files`, and its backup. If they differ, [DisputedRanges] decides.
-    public static Quarantine read(PartitionDir partitionDir, List<String> files) throws IOException {
-        var path = partitionDir.file(FILE);
-        var backup = ChecksummedCheckpointFile.readIfIntact(partitionDir.disk(), AtomicTextFile.backupOf(path), 2);
-        var backedUp = parse(path, backup.orElse(List.of()));
-        List<OffsetRange> stored = List.of();
-        try {
-            List<String[]> entries =
-                    files.contains(FILE) ? CheckpointFile.read(partitionDir.disk(), path, 2) : List.of();
-            stored = parse(path, entries);
-            if (backup.isEmpty() || stored.equals(backedUp)) {
-                if (files.contains(FILE)) ChecksummedCheckpointFile.repairBackup(partitionDir.disk(), path, 2, entries);
-                return new Quarantine(partitionDir, stored);
-            }
-        } catch (IOException e) {
-            if (backup.isEmpty() || e instanceof TransientDiskException) throw e;
-        }
-        LOG.warn("{} is missing, corrupt or differs from its backup: the ranges are checked against the log", path);
-        var repaired = new Quarantine(partitionDir, List.of());
-        repaired.write(new DisputedRanges(partitionDir, files).resolve(stored, backedUp));
-        return repaired;
-    }
-
-    private static List<OffsetRange> parse(Path path, List<String[]> entries) throws IOException {
-        var ranges = new ArrayList<OffsetRange>();
-        for (var fields : entries) {
-            long first = CheckpointFile.parseNumber(path, fields[0]);
-            long end = CheckpointFile.parseNumber(path, fields[1]);
-            if (end < first) throw new IOException("%s: a range from %d to %d".formatted(path, first, end));
-            ranges.add(new OffsetRange(first, end));
-        }
-        return List.copyOf(ranges);
+    /// Reads and repairs the file and its backup.
+    public static Quarantine read(PartitionDir partitionDir) throws IOException {
+        var stored = QuarantineCodec.fileOf(partitionDir).repair().latestOrThrow();
+        return new Quarantine(partitionDir, stored.orElse(List.of()));
     }
 
     /// The ranges, or parts of them, from `start` on, in ascending order.
@@ -172,10 +136,7 @@ public final class Quarantine {
 
     private void write(List<OffsetRange> kept) throws IOException {
         kept.sort(Comparator.comparingLong(OffsetRange::first));
-        var lines =
-                kept.stream().map(range -> range.first() + " " + range.end()).toList();
-        ChecksummedCheckpointFile.replace(partitionDir.disk(), AtomicTextFile.backupOf(partitionDir.file(FILE)), lines);
-        CheckpointFile.write(partitionDir.disk(), partitionDir.file(FILE), lines);
+        QuarantineCodec.fileOf(partitionDir).write(kept);
         ranges = List.copyOf(kept);
     }
 }

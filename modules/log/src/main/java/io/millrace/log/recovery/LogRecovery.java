@@ -63,7 +63,7 @@ public final class LogRecovery {
         this.config = config;
         this.isPageCacheSuspect = isPageCacheSuspect;
         this.files = files;
-        this.quarantine = Quarantine.read(partitionDir, files);
+        this.quarantine = Quarantine.read(partitionDir);
         this.producerStates = new ProducerStateTable(
                 partitionDir.clock(), partitionDir.logDir().producerBudget());
         this.appendTimes = new AppendTimes(partitionDir, files);
@@ -275,10 +275,7 @@ public final class LogRecovery {
     }
 
     private List<Long> baseOffsets() {
-        var bases = new ArrayList<Long>();
-        for (var name : files)
-            LogFileNames.parseOffset(name, LogFileNames.LOG_SUFFIX).ifPresent(bases::add);
-        return bases;
+        return List.copyOf(LogFileNames.offsetsOf(files, LogFileNames.LOG_SUFFIX));
     }
 
     private void loadSegments() throws IOException {

@@ -126,7 +126,7 @@ class QuarantineTest {
     void aRangeThatContainsAnotherIsKeptUntilItsOwnEnd() throws IOException {
         fill();
         var log = rig.open();
-        var quarantine = Quarantine.read(log.repairableLog().partitionDir(), List.of());
+        var quarantine = Quarantine.read(log.repairableLog().partitionDir());
         quarantine.addAll(List.of(new OffsetRange(4, 6), new OffsetRange(2, 9)));
         quarantine.truncateFromStart(7);
         assertEquals(List.of(new OffsetRange(7, 9)), quarantine.rangesFrom(7));

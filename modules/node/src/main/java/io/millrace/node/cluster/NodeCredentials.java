@@ -170,7 +170,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
         var key = joinOptions.key().orElseThrow();
         var joined = ClusterJoin.join(joinOptions.memberAddress().orElseThrow(), key, clock);
         var keyFile = new ClusterKeyFile(key, false, joined.identity().nodeId());
-        Generation.of(joined.member()).write(config.dataDir());
+        Generation.of(joined.member()).write(new LocalDisk(), config.dataDir());
         keyFile.write(config.dataDir());
         ClusterConflict.resolve(config.dataDir());
         return new NodeCredentials(joined.identity(), keyFile, new Origin.Joined(joined.member()));

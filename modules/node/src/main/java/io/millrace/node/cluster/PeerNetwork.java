@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.millrace.config.HostPort;
 import io.millrace.config.ServerSettings;
+import io.millrace.disk.LocalDisk;
 import io.millrace.metadata.controller.ConfigSchema;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.image.ClusterLevel;
@@ -95,7 +96,7 @@ public final class PeerNetwork implements AutoCloseable {
                 CloneCheck.run(
                         identity, lastAddress.get(), credentials.keyFile().key(), loops);
             if (!peerAddresses.others().isEmpty()) peerAddresses.updateOwn(advertisedAddress);
-            var qualifiedId = Generation.read(dataDir).qualify(identity.clusterId());
+            var qualifiedId = Generation.read(new LocalDisk(), dataDir).qualify(identity.clusterId());
             var self =
                     new PeerIdentity(identity.nodeId(), qualifiedId, advertisedAddress, ClusterLevel.NEWEST.number());
             boolean isNewCluster = credentials.origin() instanceof Origin.NewCluster;

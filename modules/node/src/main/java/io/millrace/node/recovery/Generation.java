@@ -1,10 +1,11 @@
 package io.millrace.node.recovery;
 
-import io.millrace.quorum.BackedUpFile;
+import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.Disk;
+import io.millrace.disk.EditableFile;
 import io.millrace.rpc.PeerIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,24 +27,30 @@ public record Generation(int number, int voter) {
     private static final Pattern IN_CLUSTER_ID = Pattern.compile(" \\(" + TEXT + "\\)$");
 
     /// The generation that the node in a data directory belongs to.
-    public static Generation read(Path dataDir) throws IOException {
+    public static Generation read(Disk disk, Path dataDir) throws IOException {
         var file = dataDir.resolve(FILE_NAME);
-        if (!Files.exists(file)) return ORIGINAL;
-        var text = IN_FILE.matcher(Files.readString(file).strip());
+        if (!disk.exists(file)) return ORIGINAL;
+        var text = matcherOf(AtomicTextFile.readBytes(disk, file).array());
         if (!text.matches()) throw new IOException(file + " is malformed: copy it from another node of the cluster");
         return of(text);
     }
 
     /// Restores the file from its backup if it is damaged.
-    public static void repair(Path dataDir) throws IOException {
-        new BackedUpFile(dataDir.resolve(FILE_NAME))
-                .repair(content -> IN_FILE.matcher(new String(content, StandardCharsets.UTF_8).strip())
-                        .matches());
+    public static void repair(Disk disk, Path dataDir) throws IOException {
+        EditableFile.at(
+                        disk,
+                        dataDir.resolve(FILE_NAME),
+                        content -> matcherOf(content).matches())
+                .repair();
+    }
+
+    private static Matcher matcherOf(byte[] content) {
+        return IN_FILE.matcher(new String(content, StandardCharsets.UTF_8).strip());
     }
 
     /// Writes the file atomically, and waits until it is on the disk. The original generation has no file.
-    public void write(Path dataDir) throws IOException {
-        if (number > 0) new BackedUpFile(dataDir.resolve(FILE_NAME)).write(this + "\n");
+    public void write(Disk disk, Path dataDir) throws IOException {
+        if (number > 0) EditableFile.replace(disk, dataDir.resolve(FILE_NAME), this + "\n");
     }
 
     /// The generation of another node.

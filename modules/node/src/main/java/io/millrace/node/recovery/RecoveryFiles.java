@@ -5,7 +5,6 @@ import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.node.startup.DataDirSetup;
-import io.millrace.node.startup.RecursiveDelete;
 import io.millrace.quorum.OfflineMetadataLog;
 import io.millrace.quorum.ratis.RatisLogFiles;
 import io.millrace.quorum.ratis.RatisMetadataLog;
@@ -62,7 +61,7 @@ public final class RecoveryFiles {
 
     /// Completes a change of the generation. Called with the data directory locked, before the Raft log is opened.
     public static RecoveryFiles open(Path dataDir, NodeIdentity identity) throws IOException, InterruptedException {
-        var files = new RecoveryFiles(dataDir, identity, Generation.read(dataDir));
+        var files = new RecoveryFiles(dataDir, identity, Generation.read(new LocalDisk(), dataDir));
         if (files.running.number() > 0 && !files.log().exist()) {
             files.setOldLogAside();
             if (files.running.voter() == identity.nodeId() && Files.exists(files.recoveredFile)) files.createLog();
@@ -74,7 +73,7 @@ public final class RecoveryFiles {
 
     /// The newest metadata in a directory; the empty image if it has none. Writes nothing, and needs no lock.
     static ClusterImage readImage(Path dataDir, NodeIdentity identity) throws IOException {
-        var files = new RecoveryFiles(dataDir, identity, Generation.read(dataDir));
+        var files = new RecoveryFiles(dataDir, identity, Generation.read(new LocalDisk(), dataDir));
         if (Files.notExists(files.logDir) && Files.notExists(files.copyFile)) return ClusterImage.EMPTY;
         return SurvivingMetadata.newest(files.readAll(ClusterImage.EMPTY))
                 .orElseThrow(() -> new IOException("its metadata cannot be read"))
@@ -88,7 +87,7 @@ public final class RecoveryFiles {
     private void setOldLogAside() throws IOException {
         if (!Files.exists(logDir)) return;
         var backup = dataDir.resolve("metadata.before-recovery");
-        if (Files.exists(backup)) RecursiveDelete.deleteAll(backup);
+        if (Files.exists(backup)) new LocalDisk().deleteTree(backup);
         Files.move(logDir, backup, StandardCopyOption.ATOMIC_MOVE);
         syncNames();
         LOG.info("the metadata log from before {} is in {} now, and can be deleted", running, backup);
@@ -106,7 +105,7 @@ public final class RecoveryFiles {
     public static void createLog(Path dataDir, String groupId, int nodeId, ClusterImage image)
             throws IOException, InterruptedException {
         var unfinished = dataDir.resolve("metadata.tmp");
-        if (Files.exists(unfinished)) RecursiveDelete.deleteAll(unfinished);
+        if (Files.exists(unfinished)) new LocalDisk().deleteTree(unfinished);
         OfflineMetadataLog.create(new RatisMetadataLog(unfinished, groupId, nodeId), image);
         Files.move(unfinished, dataDir.resolve(DataDirSetup.METADATA_DIR), StandardCopyOption.ATOMIC_MOVE);
         new LocalDisk().syncDirectory(dataDir);
@@ -147,7 +146,7 @@ public final class RecoveryFiles {
         if (newest.isPresent()) SecretFile.write(copyFile, newest.get().encode());
         if (recovered.isPresent())
             SecretFile.write(recoveredFile, recovered.get().encode());
-        next.write(dataDir);
+        next.write(new LocalDisk(), dataDir);
         stored = next;
         return true;
     }

@@ -64,7 +64,7 @@ public final class Restore implements AutoCloseable {
 
     private Restore(Path dataDir, boolean isReadOnly, Pause pause) {
         this.dataDir = dataDir;
-        this.files = new RestoreFiles(dataDir);
+        this.files = new RestoreFiles(new LocalDisk(), dataDir);
         this.isReadOnly = isReadOnly;
         this.pause = pause;
     }

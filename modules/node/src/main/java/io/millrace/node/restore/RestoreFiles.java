@@ -1,18 +1,16 @@
 package io.millrace.node.restore;
 
-import io.millrace.certificate.SecretFile;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.Disk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
-import io.millrace.node.startup.RecursiveDelete;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -37,13 +35,15 @@ final class RestoreFiles {
     private static final String ABANDONED = ".restore.abandoned";
     private static final String PLANNED = "restore.planned";
 
+    private final Disk disk;
     private final Path dataDir;
     private final Path backupFile;
     private final Path reportFile;
     private final Path plannedFile;
     private final Path logDir;
 
-    RestoreFiles(Path dataDir) {
+    RestoreFiles(Disk disk, Path dataDir) {
+        this.disk = disk;
         this.dataDir = dataDir;
         this.backupFile = dataDir.resolve("restore.backup");
         this.reportFile = dataDir.resolve("restore.txt");
@@ -53,54 +53,54 @@ final class RestoreFiles {
 
     /// Whether a restore has begun here, and is not complete.
     boolean isUnfinished() {
-        return Files.exists(backupFile) || isPlanned();
+        return disk.exists(backupFile) || isPlanned();
     }
 
     /// Whether a restore has begun here, and may have ended before its takeover.
     boolean isPlanned() {
-        return Files.exists(plannedFile);
+        return disk.exists(plannedFile);
     }
 
     void markPlanned() throws IOException {
-        SecretFile.write(plannedFile, "");
+        AtomicTextFile.replacePrivate(disk, plannedFile, new byte[0]);
     }
 
     void markOwner() throws IOException {
-        if (Files.deleteIfExists(plannedFile)) new LocalDisk().syncDirectory(dataDir);
+        if (!isPlanned()) return;
+        disk.delete(plannedFile);
+        disk.syncDirectory(dataDir);
     }
 
     /// Makes way for a new attempt, if [#isPlanned]. Can be repeated after a crash.
     ///
     /// @param otherLogDirs those that belong to another node stay as they are
     void setAside(List<Path> otherLogDirs) throws IOException {
-        var disk = new LocalDisk();
+
         try (var _ = disk.tryLock(dataDir.resolve(".lock"))
                 .orElseThrow(() -> new IOException("another process is restoring into it"))) {
             var identity = LogDirectory.identity(dataDir, disk);
             for (var dir : otherLogDirs)
-                if (identity.isPresent() && identity.equals(LogDirectory.identity(dir, disk))) setAside(dir, disk);
-            setAside(dataDir, disk);
+                if (identity.isPresent() && identity.equals(LogDirectory.identity(dir, disk))) setAside(dir);
+            setAside(dataDir);
         }
     }
 
     /// The identity goes last, since it shows whose the other files are.
-    private static void setAside(Path dir, LocalDisk disk) throws IOException {
+    private void setAside(Path dir) throws IOException {
         var target = dir.resolve(ABANDONED);
-        if (Files.exists(target)) RecursiveDelete.deleteAll(target);
-        Files.createDirectory(target);
-        try (var files = Files.list(dir)) {
-            var names = files.map(file -> file.getFileName().toString())
-                    .filter(name ->
-                            !List.of(ABANDONED, PLANNED, ".lock", "lost+found").contains(name))
-                    .sorted(Comparator.comparing(name -> name.startsWith("meta.properties")))
-                    .toList();
-            for (var name : names) Files.move(dir.resolve(name), target.resolve(name));
-        }
+        disk.deleteTree(target);
+        disk.createDirectories(target);
+        var names = disk.list(dir).stream()
+                .filter(name ->
+                        !List.of(ABANDONED, PLANNED, ".lock", "lost+found").contains(name))
+                .sorted(Comparator.comparing(name -> name.startsWith("meta.properties")))
+                .toList();
+        for (var name : names) disk.rename(dir.resolve(name), target.resolve(name));
         disk.syncDirectory(dir);
     }
 
     boolean hasReport() {
-        return Files.exists(reportFile);
+        return disk.exists(reportFile);
     }
 
     Path reportFile() {
@@ -109,7 +109,7 @@ final class RestoreFiles {
 
     /// Whether the node is a member of a cluster: it has metadata, or has joined other nodes.
     boolean hasCluster() throws IOException {
-        return Files.exists(logDir) || Files.exists(dataDir.resolve(DataDirSetup.ADDRESS_FILE)) || hasJoined();
+        return disk.exists(logDir) || disk.exists(dataDir.resolve(DataDirSetup.ADDRESS_FILE)) || hasJoined();
     }
 
     /// Whether another node has begun the cluster of this one.
@@ -119,18 +119,16 @@ final class RestoreFiles {
 
     /// The first file that no start has written, in a directory that has no identity.
     Optional<Path> findOtherFile() throws IOException {
-        if (!Files.isDirectory(dataDir) || ClusterKeyFile.read(dataDir).isPresent()) return Optional.empty();
-        try (var files = Files.list(dataDir)) {
-            return files.filter(file ->
-                            LEFTOVERS.stream().noneMatch(file.getFileName().toString()::startsWith))
-                    .sorted()
-                    .findFirst();
-        }
+        if (!disk.isDirectory(dataDir) || ClusterKeyFile.read(dataDir).isPresent()) return Optional.empty();
+        return disk.list(dataDir).stream()
+                .filter(name -> LEFTOVERS.stream().noneMatch(name::startsWith))
+                .map(dataDir::resolve)
+                .findFirst();
     }
 
     void begin(Backup backup, String report) throws IOException {
-        SecretFile.write(backupFile, BackupCodec.encode(backup));
-        SecretFile.write(reportFile, report);
+        AtomicTextFile.replacePrivate(disk, backupFile, BackupCodec.encode(backup));
+        AtomicTextFile.replacePrivate(disk, reportFile, report.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Creates the metadata log whole or not at all.
@@ -139,16 +137,18 @@ final class RestoreFiles {
     }
 
     Backup readBackup() throws IOException {
-        if (BackupCodec.decode(ByteBuffer.wrap(Files.readAllBytes(backupFile)))
+        if (BackupCodec.decode(AtomicTextFile.readBytes(disk, backupFile, Integer.MAX_VALUE))
                 instanceof BackupCodec.Decoded.Valid(var backup)) return backup;
         throw new IOException(backupFile + " is damaged: empty the directory, and restore again");
     }
 
     String readReport() throws IOException {
-        return Files.readString(reportFile);
+        return StandardCharsets.UTF_8
+                .decode(AtomicTextFile.readBytes(disk, reportFile))
+                .toString();
     }
 
     void finish() throws IOException {
-        Files.delete(backupFile);
+        disk.delete(backupFile);
     }
 }

@@ -1,7 +1,8 @@
 package io.millrace.node.startup;
 
+import io.millrace.disk.EditableFile;
+import io.millrace.disk.LocalDisk;
 import io.millrace.model.UserText;
-import io.millrace.quorum.BackedUpFile;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ public record ClusterKeyFile(ClusterKey key, boolean isFirstNode, int nodeId) {
     /// @param hasToken whether the start has `--token`, which replaces a deleted file, also by another key
     public static void repair(Path dataDir, boolean hasToken) throws IOException {
         var file = dataDir.resolve(FILE_NAME);
-        if (!hasToken || Files.exists(file)) new BackedUpFile(file).repair(ClusterKeyFile::isValid);
+        if (!hasToken || Files.exists(file))
+            EditableFile.at(new LocalDisk(), file, ClusterKeyFile::isValid).repair();
     }
 
     private static boolean isValid(byte[] content) {
@@ -63,7 +65,9 @@ public record ClusterKeyFile(ClusterKey key, boolean isFirstNode, int nodeId) {
 
     /// Writes the file atomically, and waits until it is on the disk.
     public void write(Path dataDir) throws IOException {
-        new BackedUpFile(dataDir.resolve(FILE_NAME))
-                .write(key.token() + "\n" + (isFirstNode ? FIRST : JOINED) + " as node " + nodeId + "\n");
+        EditableFile.replace(
+                new LocalDisk(),
+                dataDir.resolve(FILE_NAME),
+                key.token() + "\n" + (isFirstNode ? FIRST : JOINED) + " as node " + nodeId + "\n");
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.node.startup;
 
+import io.millrace.disk.LocalDisk;
 import io.millrace.wire.library.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public final class CodecLibraries {
     /// A process that was killed has left its libraries there.
     private static void deleteLeftovers(Path directory) {
         try {
-            if (Files.isDirectory(directory)) RecursiveDelete.deleteAll(directory);
+            if (Files.isDirectory(directory)) new LocalDisk().deleteTree(directory);
         } catch (IOException e) {
             LOG.warn("{} cannot be deleted; it is not needed any more", directory, e);
         }

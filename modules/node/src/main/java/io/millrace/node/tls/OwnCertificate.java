@@ -6,12 +6,13 @@ import io.millrace.certificate.CertifiedKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TlsSettings;
+import io.millrace.disk.EditableFile;
+import io.millrace.disk.LocalDisk;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.BackedUpFile;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -120,7 +121,8 @@ public final class OwnCertificate {
         // a listener that is open accepts a new certificate only if it has the same names
         var subject =
                 existing.map(key -> CertificateSubject.of(key.certificate())).orElseGet(this::newSubject);
-        new BackedUpFile(file).write(authority.issue(subject, now, VALIDITY).toPem());
+        EditableFile.replace(
+                new LocalDisk(), file, authority.issue(subject, now, VALIDITY).toPem());
         LOG.info("issued the certificate {} for {}", file, String.join(", ", subject.hosts()));
     }
 
@@ -136,7 +138,7 @@ public final class OwnCertificate {
     private Optional<CertifiedKey> existing() throws IOException {
         if (!Files.exists(file)) return Optional.empty();
         // a certificate that is invalid in another way is issued anew
-        new BackedUpFile(file).repair(_ -> true);
+        EditableFile.at(new LocalDisk(), file, _ -> true).repair();
         try {
             return Optional.of(CertifiedKey.parse(Files.readString(file)))
                     .filter(key -> authority.hasKeyOf(key.chain().getLast()))

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
+import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.controller.KafkaConfigSchema;
 import io.millrace.metadata.image.ClusterLevel;
@@ -69,7 +70,7 @@ class FormerVoterTest {
 
     @BeforeEach
     void startSurvivor() throws Exception {
-        RECOVERED.write(dataDir(2));
+        RECOVERED.write(new LocalDisk(), dataDir(2));
         var address = start(2, new Origin.Stored()).network().advertisedAddress();
         survivor = new PeerIdentity(2, CLUSTER, address, ClusterLevel.NEWEST.number());
         assertInstanceOf(RpcResult.Response.class, askSurvivorAs(RECOVERED));
@@ -85,12 +86,12 @@ class FormerVoterTest {
         assertThrows(StartupException.class, startFormerVoter()::awaitFirstCheck);
 
         assertTrue(mustRestart.isDone());
-        assertEquals(RECOVERED, Generation.read(dataDir(1)));
+        assertEquals(RECOVERED, Generation.read(new LocalDisk(), dataDir(1)));
     }
 
     @Test
     void itStartsOnceItHasFollowed() throws Exception {
-        RECOVERED.write(dataDir(1));
+        RECOVERED.write(new LocalDisk(), dataDir(1));
 
         startFormerVoter().awaitFirstCheck();
 

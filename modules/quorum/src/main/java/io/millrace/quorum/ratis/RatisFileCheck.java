@@ -1,12 +1,14 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.quorum.BackedUpFile;
+import io.millrace.disk.EditableFile;
+import io.millrace.disk.LocalDisk;
+import io.millrace.disk.RedundantFile;
 import io.millrace.quorum.SkippedTerms;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -25,7 +27,7 @@ final class RatisFileCheck {
 
     private final Path segmentDir;
     private final RatisGroupFiles files;
-    private final BackedUpFile voters;
+    private final RedundantFile<ByteBuffer> voters;
     private final AppliedIndexFile appliedIndex;
     private final AppliedIndexFile outerIndex;
     private final RaftPeerId self;
@@ -35,7 +37,7 @@ final class RatisFileCheck {
         this.outerIndex = outerIndex;
         this.files = new RatisGroupFiles(groupDir);
         this.segmentDir = groupDir.resolve(RatisGroupFiles.SEGMENTS);
-        this.voters = new BackedUpFile(files.votersFile());
+        this.voters = EditableFile.at(new LocalDisk(), files.votersFile(), RatisFileCheck::isConfiguration);
         this.appliedIndex = AppliedIndexFile.in(groupDir);
         this.self = self;
     }
@@ -45,13 +47,13 @@ final class RatisFileCheck {
     /// @throws IOException also when entries are lost, and there is no other voter that has them
     void run() throws IOException {
         if (!Files.isDirectory(segmentDir)) return;
-        voters.repair(RatisFileCheck::isConfiguration);
+        voters.repair();
         var snapshot = lastInSnapshot();
         // a power failure can leave the first version incomplete; until a snapshot is taken, the log has all voters
         if (snapshot.getIndex() < 0 && !isConfiguration(files.voters())) Files.deleteIfExists(voters.path());
         if (Files.exists(voters.path()) && !isConfiguration(files.voters()))
             throw new IOException(voters.path() + " is corrupt: restore it from a copy, or from another voter");
-        files.updateVoters(voters.readBackup());
+        files.updateVoters(voters.read().backup().map(ByteBuffer::array).orElse(new byte[0]));
         boolean isRestored = !files.hasOtherVoters(self) && checkSegments(snapshot.getIndex()) < outerIndex.read();
         long lastTerm = Math.max(snapshot.getTerm(), lastTermInSegments());
         if (isRestored && lastTerm > 0) skipTerms(lastTerm);
@@ -72,7 +74,7 @@ final class RatisFileCheck {
     /// Ratis has written a set of voters.
     void onVotersWritten() {
         try {
-            if (!Arrays.equals(files.voters(), voters.readBackup())) voters.backUp(files.voters());
+            if (!voters.read().agree()) voters.writeBackup(ByteBuffer.wrap(files.voters()));
         } catch (IOException e) {
             LOG.warn("{} has no backup until the next start: {}", voters.path(), e.toString());
         }

@@ -1,6 +1,6 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.RedundantFile;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.WriteAheadLog;
 import io.millrace.sim.host.Host;
@@ -83,7 +83,7 @@ final class FileFaults {
         if (name.contains(LogFileNames.LOG_SUFFIX)
                 || name.startsWith(WriteAheadLog.FILE_PREFIX)
                 || name.startsWith("postponed-replay")) return false;
-        if (name.endsWith(AtomicTextFile.BACKUP_SUFFIX) || name.startsWith(LogFileNames.TOPIC_ID_PREFIX))
+        if (name.endsWith(RedundantFile.BACKUP_SUFFIX) || name.startsWith(LogFileNames.TOPIC_ID_PREFIX))
             return damagesBackups;
         var disk = node.host().disk();
         // a crash can come between the first write of a file and that of its backup
@@ -94,7 +94,7 @@ final class FileFaults {
         if (name.equals("meta.properties")
                 || name.endsWith("offset-checkpoint")
                 || name.equals("directory-assignments"))
-            return !damagesBackups && disk.fileKey(AtomicTextFile.backupOf(file)) != null;
+            return !damagesBackups && disk.fileKey(RedundantFile.backupOf(file)) != null;
         return true;
     }
 

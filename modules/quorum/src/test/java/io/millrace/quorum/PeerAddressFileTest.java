@@ -2,6 +2,8 @@ package io.millrace.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.disk.EditableFile;
+import io.millrace.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BackedUpFileTest {
+class PeerAddressFileTest {
 
     private static final String ADDRESSES = "2 127.0.0.2:9093\n";
 
@@ -19,7 +21,7 @@ class BackedUpFileTest {
 
     private Path addressFile() throws IOException {
         var file = dir.resolve("cluster.nodes");
-        new BackedUpFile(file).write(ADDRESSES);
+        EditableFile.replace(new LocalDisk(), file, ADDRESSES);
         return file;
     }
 
