@@ -93,4 +93,21 @@ public final class Promise<T> {
         thenAccept(result -> function.apply(result).thenAccept(mapped::complete));
         return mapped;
     }
+
+    /// Continues with work that may fail.
+    public <U> Task<U> then(Function<? super T, ? extends Task<? extends U>> next) {
+        var task = new Task<U>();
+        thenAccept(result -> task.follow(next.apply(result)));
+        return task;
+    }
+
+    /// Like [#map], for a function that may fail.
+    public <U> Task<U> tryMap(Function<? super T, Result<U>> function) {
+        return then(result -> Task.completed(function.apply(result)));
+    }
+
+    /// A task that succeeds with the value.
+    public Task<T> asTask() {
+        return tryMap(Result::of);
+    }
 }

@@ -1,6 +1,6 @@
 /// # model: values and interfaces that all modules share
 ///
-/// Partition ids, offset ranges, clocks, and the promise that carries the result of an asynchronous operation.
+/// Partition ids, offset ranges, clocks, and the results of asynchronous work: [Promise], and [Task] if it may fail.
 /// Packages below this one, among others:
 ///
 /// - `record`: Kafka's record batches

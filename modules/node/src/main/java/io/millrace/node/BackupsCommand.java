@@ -3,11 +3,11 @@ package io.millrace.node;
 import io.millrace.client.storage.BackupTable;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.json.Json;
+import io.millrace.model.Result;
 import io.millrace.node.logging.StderrLogProvider;
 import io.millrace.node.restore.BackupSource;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.StoredBackups;
 import java.util.List;
 
@@ -42,9 +42,8 @@ public final class BackupsCommand {
         var clock = new SystemClock();
         try (var source = BackupSource.open(settings, clock, Thread::sleep)) {
             var table = switch (source.contents()) {
-                case StoreResult.Success<StoredBackups.Contents>(var contents) -> new BackupTable(contents.describe());
-                case StoreResult.Failed<StoredBackups.Contents>(var failure) ->
-                    throw StartupException.of(failure.message());
+                case Result.Success<StoredBackups.Contents>(var contents) -> new BackupTable(contents.describe());
+                case Result.Failed<StoredBackups.Contents>(var failure) -> throw StartupException.of(failure.message());
             };
             if (arguments.contains(JSON)) System.out.println(Json.toJson(table.tree()));
             else table.lines(clock.wallMs()).forEach(System.out::println);

@@ -1,6 +1,7 @@
 package io.millrace.request;
 
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 
@@ -67,5 +68,14 @@ public final class ConcurrencyLimiter {
             task.promise().complete(value);
             startWaiting();
         });
+    }
+
+    /// Submits work that fails if the node stops before its turn.
+    public <T> Task<T> submit(Supplier<Task<T>> work) {
+        Supplier<Promise<Task<T>>> untilComplete = () -> {
+            var task = work.get();
+            return task.result().map(_ -> task);
+        };
+        return submit(untilComplete, () -> Task.failed("the node is stopping")).then(task -> task);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.store;
 
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +45,7 @@ final class FolderStore implements BlockingStore {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----"));
 
     private interface Access<T> {
-        StoreResult<T> run() throws IOException;
+        Result<T> run() throws IOException;
     }
 
     private final Path root;
@@ -60,7 +62,7 @@ final class FolderStore implements BlockingStore {
     }
 
     @Override
-    public StoreResult<Boolean> put(String key, ObjectBody body, RequestProgress progress) throws IOException {
+    public Result<Boolean> put(String key, ObjectBody body, RequestProgress progress) throws IOException {
         return ifMounted(() -> {
             var file = fileOf(key);
             var staged = staging().resolve(UUID.randomUUID().toString());
@@ -76,7 +78,7 @@ final class FolderStore implements BlockingStore {
             }
             // another process may have created one of the directories, and not synced it yet
             for (var entry = file; !entry.equals(root); entry = parentOf(entry)) sync(parentOf(entry));
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
@@ -126,35 +128,35 @@ final class FolderStore implements BlockingStore {
     }
 
     @Override
-    public StoreResult<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
+    public Result<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
             throws IOException {
         int lengthBytes = target.capacity();
         return ifMounted(() -> {
             try (var channel = FileChannel.open(fileOf(key))) {
                 if (positionBytes + lengthBytes > channel.size())
-                    return StoreResult.endsBefore(key, positionBytes + lengthBytes);
+                    return ObjectStore.endsBefore(key, positionBytes + lengthBytes);
                 return read(channel, positionBytes, target, progress);
             } catch (NoSuchFileException _) {
-                return ifMounted(() -> StoreResult.notFound(key));
+                return ifMounted(() -> ObjectStore.notFound(key));
             }
         });
     }
 
     @Override
-    public StoreResult<ByteBuffer> getAll(String key, int maxBytes, RequestProgress progress) throws IOException {
+    public Result<ByteBuffer> getAll(String key, int maxBytes, RequestProgress progress) throws IOException {
         return ifMounted(() -> {
             try (var channel = FileChannel.open(fileOf(key))) {
                 long sizeBytes = channel.size();
                 return sizeBytes > maxBytes
-                        ? StoreResult.largerThan(key, maxBytes)
+                        ? ObjectStore.largerThan(key, maxBytes)
                         : read(channel, 0, ByteBuffer.allocate((int) sizeBytes), progress);
             } catch (NoSuchFileException _) {
-                return ifMounted(() -> StoreResult.notFound(key));
+                return ifMounted(() -> ObjectStore.notFound(key));
             }
         });
     }
 
-    private static StoreResult<ByteBuffer> read(
+    private static Result<ByteBuffer> read(
             FileChannel file, long positionBytes, ByteBuffer bytes, RequestProgress progress) throws IOException {
         int lengthBytes = bytes.capacity();
         while (bytes.position() < lengthBytes) {
@@ -162,30 +164,30 @@ final class FolderStore implements BlockingStore {
             if (file.read(bytes, positionBytes + bytes.position()) < 0) throw new EOFException("the file has shrunk");
             progress.advance();
         }
-        return StoreResult.of(bytes.flip());
+        return Result.of(bytes.flip());
     }
 
     @Override
-    public StoreResult<Listing> list(String prefix, String after, RequestProgress progress) throws IOException {
+    public Result<Listing> list(String prefix, String after, RequestProgress progress) throws IOException {
         return ifMounted(() -> ifStillMounted(new FolderListing(root, after, progress).objects(prefix)));
     }
 
     @Override
-    public StoreResult<Listing> listFolders(String prefix, String after, RequestProgress progress) throws IOException {
+    public Result<Listing> listFolders(String prefix, String after, RequestProgress progress) throws IOException {
         return ifMounted(() -> ifStillMounted(new FolderListing(root, after, progress).folders(prefix)));
     }
 
     /// A listing ends early if the folder is unmounted meanwhile.
-    private StoreResult<Listing> ifStillMounted(Listing page) throws IOException {
-        return ifMounted(() -> StoreResult.of(page));
+    private Result<Listing> ifStillMounted(Listing page) throws IOException {
+        return ifMounted(() -> Result.of(page));
     }
 
     @Override
-    public StoreResult<Boolean> delete(String key, RequestProgress progress) throws IOException {
+    public Result<Boolean> delete(String key, RequestProgress progress) throws IOException {
         return ifMounted(() -> {
             var entry = fileOf(key);
             while (!entry.equals(root) && deleteUnlessFull(entry)) entry = parentOf(entry);
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
@@ -198,7 +200,7 @@ final class FolderStore implements BlockingStore {
         }
     }
 
-    private <T> StoreResult<T> ifMounted(Access<T> access) throws IOException {
+    private <T> Result<T> ifMounted(Access<T> access) throws IOException {
         try {
             if (!Files.isDirectory(root)) return refused("there is no folder " + root + ": create it, or mount it");
             // before the listing: another request may write the first object right after it
@@ -218,8 +220,8 @@ final class FolderStore implements BlockingStore {
         }
     }
 
-    private static <T> StoreResult<T> refused(String message) {
-        return StoreResult.failed(StoreFailure.Kind.REFUSED, message);
+    private static <T> Result<T> refused(String message) {
+        return Result.failed(Failure.Kind.REFUSED, message);
     }
 
     private Path fileOf(String key) {

@@ -1,15 +1,19 @@
 package io.millrace.store;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /// A bucket of objects, or the part of a bucket below a prefix. Keys are relative to that prefix.
 ///
 /// Each call is one request, which is not repeated. No call blocks or throws, and each completes within a time
 /// limit. A request that has failed may still take effect, also much later.
 ///
-/// Thread-safe. A promise completes on `loop`, after the call has returned; not at all if that loop has ended.
+/// Thread-safe. A task completes on `loop`, after the call has returned; not at all if that loop has ended.
 public interface ObjectStore extends AutoCloseable {
 
     /// The most entries of a [Listing].
@@ -17,11 +21,11 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Stores an object, or replaces it atomically. Fails unless the bytes that were read from `body` have its
     /// checksum. The store retains `body` for as long as it may read it.
-    Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop);
+    Task<Boolean> put(String key, ObjectBody body, Executor loop);
 
     /// Reads exactly `lengthBytes`, at least 1, into a buffer on the heap. If the object ends before, the failure
-    /// is [StoreFailure.Kind#INVALID].
-    default Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
+    /// is [Failure.Kind#INVALID].
+    default Task<ByteBuffer> get(String key, long positionBytes, int lengthBytes, Executor loop) {
         return get(key, positionBytes, ByteBuffer.allocate(lengthBytes), loop);
     }
 
@@ -29,22 +33,37 @@ public interface ObjectStore extends AutoCloseable {
     /// so it must not be used again.
     ///
     /// @param target on the heap, and cleared
-    Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop);
+    Task<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, Executor loop);
 
-    /// Reads a whole object. If it is larger than `maxBytes`, the failure is [StoreFailure.Kind#INVALID].
-    Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop);
+    /// Reads a whole object. If it is larger than `maxBytes`, the failure is [Failure.Kind#INVALID].
+    Task<ByteBuffer> getAll(String key, int maxBytes, Executor loop);
 
     /// The next objects whose keys begin with `prefix`, in the order of their keys.
     ///
     /// @param prefix empty, or ends with `/`
     /// @param after  only keys after this key; empty to begin with the first
-    Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop);
+    Task<Listing> list(String prefix, String after, Executor loop);
 
     /// Like [#list], but only the folders directly below `prefix`, as entries of size 0 whose keys end with `/`.
-    Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop);
+    Task<Listing> listFolders(String prefix, String after, Executor loop);
+
+    /// Passes each page of [#list] to `step`, with one request for each page.
+    default Task<Boolean> forEachPage(String prefix, Executor loop, Function<Listing, Task<?>> step) {
+        return Listing.forEachPage(after -> list(prefix, after, loop), step);
+    }
+
+    /// The entries of all pages of [#list].
+    default Task<List<Listing.Entry>> listAll(String prefix, Executor loop) {
+        return Listing.all(after -> list(prefix, after, loop));
+    }
+
+    /// The entries of all pages of [#listFolders].
+    default Task<List<Listing.Entry>> listAllFolders(String prefix, Executor loop) {
+        return Listing.all(after -> listFolders(prefix, after, loop));
+    }
 
     /// Deletes an object. Succeeds also if there is none.
-    Promise<StoreResult<Boolean>> delete(String key, Executor loop);
+    Task<Boolean> delete(String key, Executor loop);
 
     /// Where the objects are, such as `s3://bucket/prefix`. Contains no secret.
     String location();
@@ -52,4 +71,19 @@ public interface ObjectStore extends AutoCloseable {
     /// Abandons running requests.
     @Override
     void close();
+
+    /// The failure of a read of an object that does not exist.
+    static <T> Result<T> notFound(String key) {
+        return Result.failed(Failure.Kind.NOT_FOUND, "there is no object " + key);
+    }
+
+    /// The failure of a read beyond the end of an object.
+    static <T> Result<T> endsBefore(String key, long endBytes) {
+        return Result.failed(Failure.Kind.INVALID, "the object " + key + " has fewer than " + endBytes + " bytes");
+    }
+
+    /// The failure of a read of a whole object that is too large.
+    static <T> Result<T> largerThan(String key, int maxBytes) {
+        return Result.failed(Failure.Kind.INVALID, "the object " + key + " has more than " + maxBytes + " bytes");
+    }
 }

@@ -2,6 +2,7 @@ package io.millrace.store;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Result;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -30,9 +31,9 @@ public final class ObjectStores {
             BooleanSupplier hasObjects,
             Duration stallLimit,
             LongSupplier clockNs) {
-        Supplier<StoreResult<BlockingStore>> store = switch (url) {
+        Supplier<Result<BlockingStore>> store = switch (url) {
             case ObjectStoreUrl.Folder(var path) ->
-                () -> StoreResult.of(new FolderStore(Path.of(path).normalize(), hasObjects));
+                () -> Result.of(new FolderStore(Path.of(path).normalize(), hasObjects));
             case ObjectStoreUrl.Bucket bucket -> () -> SdkLoader.openStore(bucket, settings);
         };
         return new ThreadedStore(store, url.toString(), stallLimit, clockNs);

@@ -2,6 +2,8 @@ package io.millrace.store;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URISyntaxException;
@@ -36,12 +38,12 @@ final class SdkLoader extends URLClassLoader {
     }
 
     /// Takes a second or two. Sends nothing to the store.
-    static StoreResult<BlockingStore> openStore(ObjectStoreUrl.Bucket bucket, ConfigValues settings) {
+    static Result<BlockingStore> openStore(ObjectStoreUrl.Bucket bucket, ConfigValues settings) {
         var thread = Thread.currentThread();
         var before = thread.getContextClassLoader();
         try {
             thread.setContextClassLoader(loader());
-            return StoreResult.of(loader().loadClass(OWN_CODE + "S3Store")
+            return Result.of(loader().loadClass(OWN_CODE + "S3Store")
                     .asSubclass(BlockingStore.class)
                     .getConstructor(ObjectStoreUrl.Bucket.class, ConfigValues.class)
                     .newInstance(bucket, settings));
@@ -50,7 +52,7 @@ final class SdkLoader extends URLClassLoader {
                     ? String.valueOf(cause.getMessage())
                     : "the AWS SDK cannot be loaded from the folder lib: "
                             + Objects.requireNonNullElse(e.getCause(), e);
-            return StoreResult.failed(StoreFailure.Kind.REFUSED, problem);
+            return Result.failed(Failure.Kind.REFUSED, problem);
         } finally {
             thread.setContextClassLoader(before);
         }

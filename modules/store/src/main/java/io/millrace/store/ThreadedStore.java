@@ -1,6 +1,8 @@
 package io.millrace.store;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,10 +47,10 @@ final class ThreadedStore implements ObjectStore {
     private static final int MAX_STALL_LIMITS = 60;
 
     private interface Call<T> {
-        StoreResult<T> run(BlockingStore store, RequestProgress progress) throws IOException;
+        Result<T> run(BlockingStore store, RequestProgress progress) throws IOException;
     }
 
-    private final Supplier<StoreResult<BlockingStore>> opener;
+    private final Supplier<Result<BlockingStore>> opener;
     private final String location;
     private final Duration stallLimit;
     private final LongSupplier clockNs;
@@ -65,8 +67,7 @@ final class ThreadedStore implements ObjectStore {
     /// @param opener     runs on the thread of a request, until it has succeeded
     /// @param stallLimit a request fails if it transfers nothing for this long, also while it waits for a thread
     /// @param clockNs    a monotonic clock
-    ThreadedStore(
-            Supplier<StoreResult<BlockingStore>> opener, String location, Duration stallLimit, LongSupplier clockNs) {
+    ThreadedStore(Supplier<Result<BlockingStore>> opener, String location, Duration stallLimit, LongSupplier clockNs) {
         this.opener = opener;
         this.location = location;
         this.stallLimit = stallLimit;
@@ -87,38 +88,38 @@ final class ThreadedStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
+    public Task<Boolean> put(String key, ObjectBody body, Executor loop) {
         body.retain();
         var threads = body.sizeBytes() > MAX_SMALL_BYTES ? uploads : others;
         return new Request<>(threads, (store, progress) -> store.put(key, body, progress), body::release, loop).start();
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
+    public Task<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
         return start(reads, (store, progress) -> store.get(key, positionBytes, target, progress), loop);
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop) {
+    public Task<ByteBuffer> getAll(String key, int maxBytes, Executor loop) {
         return start(reads, (store, progress) -> store.getAll(key, maxBytes, progress), loop);
     }
 
     @Override
-    public Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop) {
+    public Task<Listing> list(String prefix, String after, Executor loop) {
         return start(others, (store, progress) -> store.list(prefix, after, progress), loop);
     }
 
     @Override
-    public Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop) {
+    public Task<Listing> listFolders(String prefix, String after, Executor loop) {
         return start(others, (store, progress) -> store.listFolders(prefix, after, progress), loop);
     }
 
     @Override
-    public Promise<StoreResult<Boolean>> delete(String key, Executor loop) {
+    public Task<Boolean> delete(String key, Executor loop) {
         return start(others, (store, progress) -> store.delete(key, progress), loop);
     }
 
-    private <T> Promise<StoreResult<T>> start(ThreadPoolExecutor threads, Call<T> call, Executor loop) {
+    private <T> Task<T> start(ThreadPoolExecutor threads, Call<T> call, Executor loop) {
         return new Request<>(threads, call, () -> {}, loop).start();
     }
 
@@ -136,9 +137,9 @@ final class ThreadedStore implements ObjectStore {
         if (store != null) store.close();
     }
 
-    private synchronized StoreResult<BlockingStore> open() {
+    private synchronized Result<BlockingStore> open() {
         var known = opened;
-        if (known != null) return StoreResult.of(known);
+        if (known != null) return Result.of(known);
         return opener.get().map(store -> {
             opened = store;
             if (reads.isShutdown()) store.close();
@@ -153,7 +154,7 @@ final class ThreadedStore implements ObjectStore {
         private final Call<T> call;
         private final Runnable release;
         private final Executor loop;
-        private final Promise<StoreResult<T>> promise = new Promise<>();
+        private final Task<T> promise = new Task<>();
         private final RequestProgress progress = new RequestProgress(clockNs);
         private final long startedNs = clockNs.getAsLong();
 
@@ -170,7 +171,7 @@ final class ThreadedStore implements ObjectStore {
             this.loop = loop;
         }
 
-        Promise<StoreResult<T>> start() {
+        Task<T> start() {
             unfinished.add(this);
             try {
                 nextCheck = timer.schedule(this::check, stallLimit.toNanos(), TimeUnit.NANOSECONDS);
@@ -184,22 +185,22 @@ final class ThreadedStore implements ObjectStore {
         @Override
         public void run() {
             if (isTaken.getAndSet(true)) return;
-            StoreResult<T> result;
+            Result<T> result;
             try {
                 var store = open();
                 progress.advance();
                 isRunning = true;
                 result = switch (store) {
-                    case StoreResult.Success<BlockingStore>(var value) -> call.run(value, progress);
-                    case StoreResult.Failed<BlockingStore>(var failure) -> new StoreResult.Failed<>(failure);
+                    case Result.Success<BlockingStore>(var value) -> call.run(value, progress);
+                    case Result.Failed<BlockingStore>(var failure) -> new Result.Failed<>(failure);
                 };
             } catch (BodyStream.ChecksumException e) {
-                result = StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
+                result = Result.failed(Failure.Kind.INVALID, String.valueOf(e.getMessage()));
             } catch (IOException e) {
-                result = StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, e.toString());
+                result = Result.failed(Failure.Kind.UNAVAILABLE, e.toString());
             } catch (RuntimeException e) {
                 if (!threads.isShutdown()) LOG.error("a request to {} failed unexpectedly", location, e);
-                result = StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, e.toString());
+                result = Result.failed(Failure.Kind.UNAVAILABLE, e.toString());
             } finally {
                 release.run();
             }
@@ -230,11 +231,11 @@ final class ThreadedStore implements ObjectStore {
                 threads.remove(this);
                 release.run();
             }
-            if (finish(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason))) progress.abandon();
+            if (finish(Result.failed(Failure.Kind.UNAVAILABLE, reason))) progress.abandon();
         }
 
         /// Whether this is the first result, which counts.
-        private boolean finish(StoreResult<T> result) {
+        private boolean finish(Result<T> result) {
             if (!unfinished.remove(this)) return false;
             var check = nextCheck;
             if (check != null) check.cancel(false);

@@ -1,12 +1,13 @@
 package io.millrace.store;
 
+import static io.millrace.model.Failure.Kind.REFUSED;
+import static io.millrace.model.Failure.Kind.UNAVAILABLE;
 import static io.millrace.store.StoreCalls.assertFails;
 import static io.millrace.store.StoreCalls.value;
-import static io.millrace.store.StoreFailure.Kind.REFUSED;
-import static io.millrace.store.StoreFailure.Kind.UNAVAILABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.model.Failure;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ class CorporateStoreTest extends ObjectStoreContract {
         assertNamed(REFUSED, "object.store.proxy", proxy.url("user:wrong"));
     }
 
-    private void assertNamed(StoreFailure.Kind kind, String setting, String wrongValue) {
+    private void assertNamed(Failure.Kind kind, String setting, String wrongValue) {
         try (var store = open("wrong", Map.of(setting, wrongValue))) {
             assertFails(kind, setting, store.put("key", "text"));
         }

@@ -1,13 +1,14 @@
 package io.millrace.store;
 
+import static io.millrace.model.Failure.Kind.INVALID;
+import static io.millrace.model.Failure.Kind.NOT_FOUND;
 import static io.millrace.store.StoreCalls.assertFails;
 import static io.millrace.store.StoreCalls.value;
-import static io.millrace.store.StoreFailure.Kind.INVALID;
-import static io.millrace.store.StoreFailure.Kind.NOT_FOUND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -132,11 +133,11 @@ abstract class ObjectStoreContract {
         var puts = keys.stream()
                 .map(key -> store.startPut(key, ObjectBody.of(new byte[1])))
                 .toList();
-        var results = store.await(Promise.allOf(puts));
+        var results = store.awaitAll(puts);
         // SeaweedFS fails some of many concurrent PUTs, and asks for a retry
         for (int i = 0; i < keys.size(); i++) {
-            boolean mayPass = results.get(i) instanceof StoreResult.Failed<Boolean>(var failure)
-                    && failure.kind() == StoreFailure.Kind.UNAVAILABLE;
+            boolean mayPass = results.get(i) instanceof Result.Failed<Boolean>(var failure)
+                    && failure.kind() == Failure.Kind.UNAVAILABLE;
             value(mayPass ? store.put(keys.get(i), "x") : results.get(i));
         }
         assertEquals(keys, store.listAll("t/").stream().map(Listing.Entry::key).toList());
@@ -147,7 +148,7 @@ abstract class ObjectStoreContract {
                 keys(store.listFolders("t/", first.lastKey())).size());
     }
 
-    static List<String> keys(StoreResult<Listing> listing) {
+    static List<String> keys(Result<Listing> listing) {
         return value(listing).entries().stream().map(Listing.Entry::key).toList();
     }
 }

@@ -1,10 +1,10 @@
 package io.millrace.store;
 
+import static io.millrace.model.Failure.Kind.INVALID;
+import static io.millrace.model.Failure.Kind.REFUSED;
+import static io.millrace.model.Failure.Kind.UNAVAILABLE;
 import static io.millrace.store.StoreCalls.assertFails;
 import static io.millrace.store.StoreCalls.value;
-import static io.millrace.store.StoreFailure.Kind.INVALID;
-import static io.millrace.store.StoreFailure.Kind.REFUSED;
-import static io.millrace.store.StoreFailure.Kind.UNAVAILABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.model.Failure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,7 +87,7 @@ class S3ResponsesTest {
             503 | SlowDown             | UNAVAILABLE | throttles requests
             500 | InternalError        | UNAVAILABLE | responds 500 InternalError for *** with ***
             """)
-    void anErrorIsExplainedAndNotRepeated(int status, String code, StoreFailure.Kind kind, String message) {
+    void anErrorIsExplainedAndNotRepeated(int status, String code, Failure.Kind kind, String message) {
         handler = exchange -> respondError(exchange, status, code);
         assertFails(kind, message, store.text("key", 10));
         assertEquals(List.of("GET /records/p/key"), requests);

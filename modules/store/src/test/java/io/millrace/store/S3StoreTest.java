@@ -1,8 +1,8 @@
 package io.millrace.store;
 
+import static io.millrace.model.Failure.Kind.REFUSED;
 import static io.millrace.store.StoreCalls.assertFails;
 import static io.millrace.store.StoreCalls.value;
-import static io.millrace.store.StoreFailure.Kind.REFUSED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;

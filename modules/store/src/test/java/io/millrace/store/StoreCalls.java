@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,36 +39,36 @@ public final class StoreCalls implements AutoCloseable {
                 ObjectStoreUrl.parse(url).orElseThrow(), ConfigValues.of(settings), () -> false, stallLimit, clockNs));
     }
 
-    Promise<StoreResult<Boolean>> startPut(String key, ObjectBody body) {
+    Task<Boolean> startPut(String key, ObjectBody body) {
         return store.put(key, body, tasks::add);
     }
 
-    public StoreResult<Boolean> put(String key, ObjectBody body) {
+    public Result<Boolean> put(String key, ObjectBody body) {
         return await(startPut(key, body));
     }
 
-    public StoreResult<Boolean> put(String key, String text) {
+    public Result<Boolean> put(String key, String text) {
         return put(key, ObjectBody.of(text.getBytes(UTF_8)));
     }
 
-    public StoreResult<ByteBuffer> get(String key, long positionBytes, int lengthBytes) {
+    public Result<ByteBuffer> get(String key, long positionBytes, int lengthBytes) {
         return await(store.get(key, positionBytes, lengthBytes, tasks::add));
     }
 
-    public StoreResult<String> text(String key, int maxBytes) {
+    public Result<String> text(String key, int maxBytes) {
         return await(store.getAll(key, maxBytes, tasks::add))
                 .map(bytes -> UTF_8.decode(bytes).toString());
     }
 
-    public StoreResult<Listing> list(String prefix, String after) {
+    public Result<Listing> list(String prefix, String after) {
         return await(store.list(prefix, after, tasks::add));
     }
 
-    public StoreResult<Listing> listFolders(String prefix, String after) {
+    public Result<Listing> listFolders(String prefix, String after) {
         return await(store.listFolders(prefix, after, tasks::add));
     }
 
-    public StoreResult<Boolean> delete(String key) {
+    public Result<Boolean> delete(String key) {
         return await(store.delete(key, tasks::add));
     }
 
@@ -93,17 +96,25 @@ public final class StoreCalls implements AutoCloseable {
         }
     }
 
+    <T> Result<T> await(Task<T> task) {
+        return await(task.result());
+    }
+
+    <T> List<Result<T>> awaitAll(List<Task<T>> started) {
+        return started.stream().map(task -> await(task)).toList();
+    }
+
     /// The value of a result that must be a success.
-    public static <T> T value(StoreResult<T> result) {
+    public static <T> T value(Result<T> result) {
         return switch (result) {
-            case StoreResult.Success<T>(var value) -> value;
-            case StoreResult.Failed<T>(var failure) -> throw new AssertionError(failure);
+            case Result.Success<T>(var value) -> value;
+            case Result.Failed<T>(var failure) -> throw new AssertionError(failure);
         };
     }
 
     /// Asserts that a result is a failure of this kind, whose message contains `text`.
-    static void assertFails(StoreFailure.Kind kind, String text, StoreResult<?> result) {
-        if (!(result instanceof StoreResult.Failed<?>(var failure))) throw new AssertionError("a success: " + result);
+    static void assertFails(Failure.Kind kind, String text, Result<?> result) {
+        if (!(result instanceof Result.Failed<?>(var failure))) throw new AssertionError("a success: " + result);
         assertEquals(kind, failure.kind(), failure.message());
         assertTrue(failure.message().contains(text), failure.message());
     }

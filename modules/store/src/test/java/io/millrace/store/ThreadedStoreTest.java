@@ -1,12 +1,11 @@
 package io.millrace.store;
 
+import static io.millrace.model.Failure.Kind.UNAVAILABLE;
 import static io.millrace.store.StoreCalls.assertFails;
 import static io.millrace.store.StoreCalls.value;
-import static io.millrace.store.StoreFailure.Kind.UNAVAILABLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.Promise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -83,9 +82,9 @@ class ThreadedStoreTest {
                     .toList();
             value(store.put("small", "text"));
             assertEquals("text", value(store.text("small", 4)));
-            assertTrue(uploads.stream().noneMatch(Promise::isDone));
+            assertTrue(uploads.stream().noneMatch(upload -> upload.result().isDone()));
             mayRead.countDown();
-            store.await(Promise.allOf(uploads)).forEach(StoreCalls::value);
+            store.awaitAll(uploads).forEach(StoreCalls::value);
         }
     }
 
@@ -97,8 +96,7 @@ class ThreadedStoreTest {
                     .toList();
             await(reads, ThreadedStore.UPLOAD_THREADS);
             nowNs.set(TimeUnit.SECONDS.toNanos(1));
-            for (var result : store.await(Promise.allOf(uploads)))
-                assertFails(UNAVAILABLE, "not responded for 1 s", result);
+            for (var result : store.awaitAll(uploads)) assertFails(UNAVAILABLE, "not responded for 1 s", result);
             assertEquals(1, released.drainPermits(), "only the request that had no thread");
             mayRead.countDown();
             await(released, ThreadedStore.UPLOAD_THREADS);
@@ -128,7 +126,7 @@ class ThreadedStoreTest {
             gates.getFirst().release(Integer.MAX_VALUE);
             value(store.await(last));
             gates.stream().skip(1).forEach(gate -> gate.release(Integer.MAX_VALUE));
-            store.await(Promise.allOf(uploads)).forEach(StoreCalls::value);
+            store.awaitAll(uploads).forEach(StoreCalls::value);
         }
     }
 

@@ -1,13 +1,13 @@
 package io.millrace.link.admin;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.LinkAnswer;
 import java.util.List;
 import java.util.function.Function;
@@ -46,13 +46,14 @@ final class Answers {
 
     /// Asks a source, closes it, and goes on with what it has said.
     static <T> Promise<LinkAnswer> fromSource(
-            Reply<SourceCluster> opened,
-            Function<SourceCluster, Promise<Reply<T>>> question,
+            Result<SourceCluster> opened,
+            Function<SourceCluster, Task<T>> question,
             Function<T, Promise<LinkAnswer>> next) {
-        if (opened instanceof Reply.Failed<?> failure) return invalid(failure.reason());
+        if (opened instanceof Result.Failed<?> failure) return invalid(failure.problem());
         return Sources.use(opened, question)
-                .flatMap(reply -> reply instanceof Reply.Answered<T> answer
+                .result()
+                .flatMap(reply -> reply instanceof Result.Success<T> answer
                         ? next.apply(answer.value())
-                        : failed(Errors.BROKER_NOT_AVAILABLE, Replies.failureOf(reply)));
+                        : failed(Errors.BROKER_NOT_AVAILABLE, reply.problem()));
     }
 }

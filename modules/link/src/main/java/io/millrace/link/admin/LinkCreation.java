@@ -2,15 +2,14 @@ package io.millrace.link.admin;
 
 import io.millrace.link.check.LinkCheck;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.duty.LinkDuties;
 import io.millrace.link.sync.LinkSync;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
@@ -81,7 +80,7 @@ final class LinkCreation {
                         next);
     }
 
-    private Reply<SourceCluster> open(Link link, SourceConfig config) {
+    private Result<SourceCluster> open(Link link, SourceConfig config) {
         return sources.open(link.spec().from(), link.source().clusterId(), config, cluster.loop());
     }
 
@@ -113,8 +112,8 @@ final class LinkCreation {
     /// The source must answer only if its address or the credentials change, so the rest can change while it is away.
     Promise<LinkAnswer> alter(Link link, LinkRequest.Alter request, Supplier<Promise<LinkAnswer>> whenDone) {
         var spec = request.spec();
-        var opened = request.config() == null ? sources.configOf(link) : Reply.of(request.config());
-        if (!(opened instanceof Reply.Answered<SourceConfig> config)) return Answers.invalid(Replies.failureOf(opened));
+        var opened = request.config() == null ? sources.configOf(link) : Result.of(request.config());
+        if (!(opened instanceof Result.Success<SourceConfig> config)) return Answers.invalid(opened.problem());
         var problem = LinkValidation.check(link.name(), spec, config.value());
         if (!problem.isEmpty()) return Answers.invalid(problem);
         if (!spec.prefix().equals(link.spec().prefix())
@@ -145,13 +144,11 @@ final class LinkCreation {
         return Sources.use(
                         open(altered, config),
                         source -> StartOffsets.resolve(source, altered, resolved, cluster.image()))
+                .result()
                 .map(reply -> {
-                    if (reply instanceof Reply.Answered<Link> found)
+                    if (reply instanceof Result.Success<Link> found)
                         return found.value().starts();
-                    LOG.warn(
-                            "link {} copies further topics from their beginning: {}",
-                            link.name(),
-                            Replies.failureOf(reply));
+                    LOG.warn("link {} copies further topics from their beginning: {}", link.name(), reply.problem());
                     return altered.starts();
                 });
     }
@@ -183,11 +180,11 @@ final class LinkCreation {
             if (!link.spec().isBridge())
                 Sources.use(sources.open(link, cluster.loop()), source -> new LinkSync(cluster, source).release(link))
                         .thenAccept(reply -> {
-                            if (reply instanceof Reply.Failed<?> failure)
+                            if (reply instanceof Result.Failed<?> failure)
                                 LOG.warn(
                                         "link {} is deleted, but its source was not told: {}. If that is Millrace, `millrace link unfence` there ends the wait for this link",
                                         link.name(),
-                                        failure.reason());
+                                        failure.problem());
                         });
             return Promise.completed(new LinkAnswer.Done());
         });

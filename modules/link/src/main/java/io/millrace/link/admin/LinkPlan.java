@@ -3,9 +3,7 @@ package io.millrace.link.admin;
 import io.millrace.link.check.FirstBatches;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.GroupRequests.ListedGroup;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.link.sync.AclSync;
 import io.millrace.link.sync.SourceSnapshot;
@@ -14,7 +12,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
-import io.millrace.model.access.Acl;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkSpec;
@@ -37,8 +35,8 @@ final class LinkPlan {
 
     private LinkPlan() {}
 
-    static Promise<Reply<LinkAnswer.Plan>> of(SourceCluster source, Link link, ClusterImage image) {
-        return Replies.then(SourceSnapshot.take(source, link, image), snapshot -> {
+    static Task<LinkAnswer.Plan> of(SourceCluster source, Link link, ClusterImage image) {
+        return SourceSnapshot.take(source, link, image).then(snapshot -> {
             var plan = new TopicPlan(link, snapshot, image);
             var parts = List.of(
                     topics(source, link, plan, snapshot, image),
@@ -47,7 +45,7 @@ final class LinkPlan {
                     acls(source, link.spec(), plan, snapshot, image).map(List::of),
                     Promise.completed(NEVER_COPIED));
             return Promise.allOf(parts)
-                    .map(items -> Reply.of(new LinkAnswer.Plan(
+                    .then(items -> Task.of(new LinkAnswer.Plan(
                             snapshot.metadata().clusterId(),
                             items.stream().flatMap(List::stream).toList())));
         });
@@ -87,15 +85,12 @@ final class LinkPlan {
 
     private static Promise<List<PlanItem>> groups(
             SourceCluster source, LinkSpec spec, Map<String, String> topics, SourceSnapshot snapshot) {
-        return Replies.then(
-                        GroupRequests.list(source),
-                        groups -> Replies.each(groups, group -> group(source, spec, group, topics, snapshot)))
-                .map(reply -> reply instanceof Reply.Answered<List<PlanItem>> items
-                        ? items.value()
-                        : List.of(PlanItem.skipped(PlanItem.Kind.GROUP, "", Replies.failureOf(reply))));
+        return GroupRequests.list(source)
+                .then(groups -> Task.collect(groups, group -> group(source, spec, group, topics, snapshot)))
+                .orElse(failure -> List.of(PlanItem.skipped(PlanItem.Kind.GROUP, "", failure.message())));
     }
 
-    private static Promise<Reply<PlanItem>> group(
+    private static Task<PlanItem> group(
             SourceCluster source,
             LinkSpec spec,
             ListedGroup group,
@@ -107,10 +102,9 @@ final class LinkPlan {
                 ? "with its finished records, delivery counts and pauses at a planned cutover, unless the source runs an older release"
                 : "records after its first unfinished record are delivered again";
         if (!spec.groups().matches(group.name()))
-            return Replies.answered(PlanItem.skipped(kind, name, "the link does not select it"));
-        return Replies.map(
-                GroupRequests.offsets(source, group, topics::containsKey, false),
-                offsets -> offsets.isEmpty()
+            return Task.of(PlanItem.skipped(kind, name, "the link does not select it"));
+        return GroupRequests.offsets(source, group, topics::containsKey, false)
+                .map(offsets -> offsets.isEmpty()
                         ? PlanItem.skipped(kind, name, "it has no offsets in these topics yet")
                         : PlanItem.copied(kind, name, name, group.isShareGroup() ? shareNote : ""));
     }
@@ -120,12 +114,11 @@ final class LinkPlan {
         if (!spec.copiesAcls())
             return Promise.completed(PlanItem.skipped(PlanItem.Kind.ACLS, "", "add --acls to copy them"));
         return AclSync.fetch(source, spec, plan, snapshot, image)
-                .map(reply -> reply instanceof Reply.Answered<List<Acl>> acls
-                        ? PlanItem.copied(
-                                PlanItem.Kind.ACLS,
-                                "",
-                                "",
-                                acls.value().size() + " on topics, groups and transactional ids; none on the cluster")
-                        : PlanItem.skipped(PlanItem.Kind.ACLS, "", Replies.failureOf(reply)));
+                .map(acls -> PlanItem.copied(
+                        PlanItem.Kind.ACLS,
+                        "",
+                        "",
+                        acls.size() + " on topics, groups and transactional ids; none on the cluster"))
+                .orElse(failure -> PlanItem.skipped(PlanItem.Kind.ACLS, "", failure.message()));
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.link.admin;
 
 import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.duty.LinkDuties;
 import io.millrace.link.mirror.ShardMirrors;
 import io.millrace.link.query.LinkQuery;
@@ -19,6 +18,7 @@ import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shards;
 import java.util.List;
@@ -129,9 +129,9 @@ public final class QueryAnswers {
     }
 
     private Promise<LinkReport> setExports(SortedMap<Uuid, Export> exports) {
-        return cluster.change(new LinkCommand.SetExports(exports)).flatMap(reply -> {
-            if (reply instanceof Reply.Failed<?> failure)
-                return Promise.completed(new LinkReport.Failed("the source refuses: " + failure.reason()));
+        return cluster.change(new LinkCommand.SetExports(exports)).result().flatMap(reply -> {
+            if (reply instanceof Result.Failed<?> failure)
+                return Promise.completed(new LinkReport.Failed("the source refuses: " + failure.problem()));
             var holding = exports.entrySet().stream()
                     .filter(entry -> entry.getValue().fence() == Export.Fence.HOLDING
                             && cluster.image().links().exports(entry.getKey()).contains(entry.getValue()))

@@ -3,12 +3,12 @@ package io.millrace.link.admin;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceMetadata;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.SourceConfig;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,8 @@ record RestoredSources(LocalCluster cluster, Sources sources) {
                     metadata.thenAccept(_ -> timeout.cancel());
                     return metadata;
                 })
-                .map(reply -> reply instanceof Reply.Answered<SourceMetadata> found
+                .result()
+                .map(reply -> reply instanceof Result.Success<SourceMetadata> found
                                 && origins.stream()
                                         .anyMatch(origin ->
                                                 found.value().find(origin).isPresent())
@@ -49,7 +50,7 @@ record RestoredSources(LocalCluster cluster, Sources sources) {
 
     /// Gives the link the cluster that [#identify] finds, and goes on with `next`.
     Promise<LinkAnswer> adopt(Link link, Supplier<Promise<LinkAnswer>> next) {
-        return sources.configOf(link) instanceof Reply.Answered<SourceConfig> config
+        return sources.configOf(link) instanceof Result.Success<SourceConfig> config
                 ? identify(link, config.value()).flatMap(clusterId -> adopt(link, clusterId, next))
                 : next.get();
     }

@@ -1,7 +1,7 @@
 package io.millrace.link.admin;
 
+import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceMetadata.SourceTopic;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.query.LinkReport;
@@ -80,7 +80,7 @@ final class Reversal {
         Supplier<Promise<LinkAnswer>> next = () -> Promise.completed(new LinkAnswer.Plan(clusterId, items));
         if (request.isDryRun() || reversed.isEmpty()) return next.get();
         var commands = new ArrayList<LinkCommand>(List.of(store(link, clusterId)));
-        for (var some : Replies.chunks(reversed, TOPICS_PER_COMMAND))
+        for (var some : Brokers.chunks(reversed, TOPICS_PER_COMMAND))
             commands.add(new LinkCommand.Reverse(link.id(), some));
         return Answers.afterAll(cluster, commands, next);
     }

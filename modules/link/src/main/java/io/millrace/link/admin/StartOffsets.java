@@ -1,15 +1,15 @@
 package io.millrace.link.admin;
 
+import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.SourceMetadata;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
 import java.util.List;
@@ -33,17 +33,15 @@ final class StartOffsets {
     /// The link with the starts of the topics that it selects.
     ///
     /// @param resolved the topics that keep their starts
-    static Promise<Reply<Link>> resolve(SourceCluster source, Link link, NamePatterns resolved, ClusterImage image) {
+    static Task<Link> resolve(SourceCluster source, Link link, NamePatterns resolved, ClusterImage image) {
         if (link.spec().startMs() == LinkSpec.FROM_BEGINNING || !image.level().includes(ClusterLevel.COMPLETE_CUTOVERS))
-            return Replies.answered(link);
-        return Replies.then(source.metadata(null), metadata -> {
+            return Task.of(link);
+        return source.metadata(null).then(metadata -> {
             var topics = metadata.topics().values().stream()
                     .filter(topic -> TopicPlan.isSelected(link, topic) && !resolved.matches(topic.name()))
                     .toList();
-            return Replies.map(
-                    Replies.flatEach(
-                            Replies.chunks(topics, TOPICS_PER_REQUEST), some -> findOrSkip(source, link, some)),
-                    found -> {
+            return Task.flatCollect(Brokers.chunks(topics, TOPICS_PER_REQUEST), some -> findOrSkip(source, link, some))
+                    .map(found -> {
                         var starts = new TreeMap<>(link.starts());
                         found.forEach(start -> starts.put(start.getKey(), start.getValue()));
                         return link.withStarts(starts);
@@ -52,27 +50,26 @@ final class StartOffsets {
     }
 
     /// A topic that does not answer holds up no other topic.
-    private static Promise<Reply<List<Map.Entry<String, Link.Start>>>> findOrSkip(
+    private static Task<List<Map.Entry<String, Link.Start>>> findOrSkip(
             SourceCluster source, Link link, List<SourceMetadata.SourceTopic> topics) {
-        return find(source, topics, link.spec().startMs()).flatMap(reply -> {
-            if (reply instanceof Reply.Answered) return Promise.completed(reply);
-            if (topics.size() > 1) return Replies.flatEach(topics, topic -> findOrSkip(source, link, List.of(topic)));
+        return find(source, topics, link.spec().startMs()).handle(reply -> {
+            if (reply instanceof Result.Success) return Task.completed(reply);
+            if (topics.size() > 1) return Task.flatCollect(topics, topic -> findOrSkip(source, link, List.of(topic)));
             LOG.warn(
                     "link {} copies {} from its beginning: {}",
                     link.name(),
                     topics.getFirst().name(),
-                    Replies.failureOf(reply));
-            return Replies.answered(List.of());
+                    reply.problem());
+            return Task.of(List.of());
         });
     }
 
-    private static Promise<Reply<List<Map.Entry<String, Link.Start>>>> find(
+    private static Task<List<Map.Entry<String, Link.Start>>> find(
             SourceCluster source, List<SourceMetadata.SourceTopic> topics, long startMs) {
         var partitions =
                 topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
-        return Replies.map(
-                PartitionRequests.offsetsSince(source, partitions, startMs),
-                offsets -> topics.stream()
+        return PartitionRequests.offsetsSince(source, partitions, startMs)
+                .map(offsets -> topics.stream()
                         .map(topic -> Map.entry(
                                 topic.name(),
                                 new Link.Start(

@@ -4,15 +4,13 @@ import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.mirror.BatchIdentity;
 import io.millrace.link.mirror.Fillers;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.record.RecordBatch;
 import java.util.ArrayList;
@@ -49,10 +47,9 @@ final class Verification {
                 .contains("compact");
     }
 
-    Promise<Reply<LinkAnswer>> step(long offset) {
-        return Replies.then(
-                PartitionRequests.range(cluster, here),
-                local -> Replies.then(source.metadata(List.of(mirror.origin().topic())), metadata -> {
+    Task<LinkAnswer> step(long offset) {
+        return PartitionRequests.range(cluster, here)
+                .then(local -> source.metadata(List.of(mirror.origin().topic())).then(metadata -> {
                     var fork = cluster.image()
                             .links()
                             .partition(new PartitionId(mirror.id(), here.index()))
@@ -62,7 +59,7 @@ final class Verification {
 
                     var there = metadata.find(mirror.origin(), here.index()).orElse(null);
                     if (there == null) return wanted.first() == end ? answer(end, end) : missingAtSource(wanted);
-                    return Replies.then(PartitionRequests.range(source, there), remote -> {
+                    return PartitionRequests.range(source, there).then(remote -> {
                         // only the source has the records before the start of the mirror
                         skipped +=
                                 Math.max(0, Math.min(wanted.first(), remote.end()) - Math.max(offset, remote.first()));
@@ -71,19 +68,18 @@ final class Verification {
                 }));
     }
 
-    private Promise<Reply<LinkAnswer>> compare(PartitionAddress there, OffsetRange wanted, OffsetRange remote) {
+    private Task<LinkAnswer> compare(PartitionAddress there, OffsetRange wanted, OffsetRange remote) {
         long first = Math.clamp(remote.first(), wanted.first(), wanted.end());
         skipped += first - wanted.first();
         if (first == wanted.end()) return answer(first, first);
         if (first >= remote.end()) return missingAtSource(new OffsetRange(first, wanted.end()));
         var theirs = PartitionRequests.read(source, there, first, READ_BYTES);
-        return Replies.then(
-                PartitionRequests.read(cluster, here, first, READ_BYTES),
-                own -> Replies.then(theirs, other -> {
+        return PartitionRequests.read(cluster, here, first, READ_BYTES)
+                .then(own -> theirs.then(other -> {
                     // retention has just deleted these records
                     if (own.isOutOfRange() || other.isOutOfRange()) return answer(first + 1, wanted.end());
                     if (own.batches().isEmpty() || other.batches().isEmpty())
-                        return Replies.failed("offset %d of %s cannot be read now: try again".formatted(first, here));
+                        return Task.failed("offset %d of %s cannot be read now: try again".formatted(first, here));
                     long next = Math.min(
                             wanted.end(),
                             Math.min(
@@ -128,15 +124,15 @@ final class Verification {
             differences.add("offsets %d to %d %s".formatted(batch.baseOffset(), batch.lastOffset(), what));
     }
 
-    private Promise<Reply<LinkAnswer>> missingAtSource(OffsetRange offsets) {
+    private Task<LinkAnswer> missingAtSource(OffsetRange offsets) {
         differences.add("offsets %d to %d are missing at the source".formatted(offsets.first(), offsets.end() - 1));
         return answer(offsets.end(), offsets.end());
     }
 
-    private Promise<Reply<LinkAnswer>> answer(long next, long end) {
+    private Task<LinkAnswer> answer(long next, long end) {
         if (differenceCount > MAX_DIFFERENCES)
             differences.add(
                     "%d further batches before offset %d differ".formatted(differenceCount - MAX_DIFFERENCES, next));
-        return Replies.answered(new LinkAnswer.Verified(next, end, records, skipped, differences));
+        return Task.of(new LinkAnswer.Verified(next, end, records, skipped, differences));
     }
 }

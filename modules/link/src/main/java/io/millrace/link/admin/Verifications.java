@@ -1,13 +1,12 @@
 package io.millrace.link.admin;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.net.Loop;
@@ -56,17 +55,17 @@ final class Verifications {
             return Answers.failed(
                     Errors.RESOURCE_NOT_FOUND,
                     "link %s has no partition %s-%d".formatted(link.name(), request.topic(), request.partition()));
-        var opened = take(link).map(Reply::of).orElseGet(() -> sources.open(link, cluster.loop()));
-        if (!(opened instanceof Reply.Answered<SourceCluster> source))
-            return Answers.invalid(Replies.failureOf(opened));
+        var opened = take(link).map(Result::of).orElseGet(() -> sources.open(link, cluster.loop()));
+        if (!(opened instanceof Result.Success<SourceCluster> source)) return Answers.invalid(opened.problem());
         return new Verification(cluster, source.value(), mirror, request.partition())
                 .step(request.offset())
+                .result()
                 .map(reply -> {
                     closeIdle(link);
                     idle.put(link, new Idle(source.value(), cluster.loop().schedule(IDLE_NS, () -> closeIdle(link))));
-                    return reply instanceof Reply.Answered<LinkAnswer> answer
+                    return reply instanceof Result.Success<LinkAnswer> answer
                             ? answer.value()
-                            : new LinkAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, Replies.failureOf(reply));
+                            : new LinkAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, reply.problem());
                 });
     }
 

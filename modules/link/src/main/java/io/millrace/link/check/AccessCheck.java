@@ -3,15 +3,13 @@ package io.millrace.link.check;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.link.sync.AclSync;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.link.Difference;
@@ -25,10 +23,10 @@ import java.util.stream.Stream;
 /// Finds the users who could do more or less here than at the source.
 record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot) {
 
-    Promise<Reply<List<Difference>>> run() {
-        return Replies.then(AclSync.list(source), theirs -> {
-            if (theirs.isEmpty()) return Replies.answered(List.of());
-            return Replies.map(BrokerSettings.ofThisNode(cluster), settings -> {
+    Task<List<Difference>> run() {
+        return AclSync.list(source).then(theirs -> {
+            if (theirs.isEmpty()) return Task.of(List.of());
+            return BrokerSettings.ofThisNode(cluster).map(settings -> {
                 var copied = AclSync.translate(theirs, link.spec(), plan, snapshot, cluster.image());
                 return Stream.of(
                                 enforcement(ConfigValues.of(settings)),

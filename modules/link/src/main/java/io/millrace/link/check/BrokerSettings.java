@@ -3,13 +3,11 @@ package io.millrace.link.check;
 import io.millrace.config.ConfigSource;
 import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +42,10 @@ final class BrokerSettings {
     private BrokerSettings() {}
 
     /// Only what the operators of the source have set counts.
-    static Promise<Reply<List<Difference>>> compare(LocalCluster cluster, SourceCluster source) {
-        return Replies.then(
-                ofThisNode(cluster),
-                own -> Replies.map(
-                        describe(source, source.nodes().getFirst()),
-                        theirs -> theirs.stream()
+    static Task<List<Difference>> compare(LocalCluster cluster, SourceCluster source) {
+        return ofThisNode(cluster)
+                .then(own -> describe(source, source.nodes().getFirst())
+                        .map(theirs -> theirs.stream()
                                 .filter(entry -> COMPARED.contains(entry.name())
                                         && entry.configSource() != ConfigSource.DEFAULT.id()
                                         && !entry.value().equals(own.get(entry.name())))
@@ -65,36 +61,34 @@ final class BrokerSettings {
                                 .toList()));
     }
 
-    static Promise<Reply<Map<String, String>>> ofThisNode(LocalCluster cluster) {
-        return Replies.map(
-                describe(cluster, cluster.nodeId()),
-                entries -> entries.stream()
+    static Task<Map<String, String>> ofThisNode(LocalCluster cluster) {
+        return describe(cluster, cluster.nodeId())
+                .map(entries -> entries.stream()
                         .collect(Collectors.toMap(
                                 DescribeConfigsResourceResult::name, DescribeConfigsResourceResult::value)));
     }
 
     /// The settings that have a value.
-    private static Promise<Reply<List<DescribeConfigsResourceResult>>> describe(Brokers brokers, int node) {
+    private static Task<List<DescribeConfigsResourceResult>> describe(Brokers brokers, int node) {
         var request = new DescribeConfigsRequestData()
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType((byte) ConfigResource.Kind.BROKER.code())
                         .setResourceName(Integer.toString(node))
                         .setConfigurationKeys(null)));
-        return Replies.then(
-                brokers.send(
+        return brokers.send(
                         node,
-                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class)),
-                response -> {
+                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class))
+                .then(response -> {
                     var result = response.results().getFirst();
                     return switch (Errors.forCode(result.errorCode())) {
                         case NONE ->
-                            Replies.answered(result.configs().stream()
+                            Task.of(result.configs().stream()
                                     .filter(entry -> entry.value() != null)
                                     .toList());
                         case CLUSTER_AUTHORIZATION_FAILED ->
-                            Replies.failed("the link's user needs DescribeConfigs on the cluster at the source");
+                            Task.failed("the link's user needs DescribeConfigs on the cluster at the source");
                         default ->
-                            Replies.failed("broker %d answers %s".formatted(node, Errors.forCode(result.errorCode())));
+                            Task.failed("broker %d answers %s".formatted(node, Errors.forCode(result.errorCode())));
                     };
                 });
     }

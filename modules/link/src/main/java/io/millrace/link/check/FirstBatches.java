@@ -2,9 +2,7 @@ package io.millrace.link.check;
 
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.ClusterImage;
@@ -12,6 +10,7 @@ import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,19 +56,18 @@ public final class FirstBatches {
                         "",
                         "the first records of %d partitions were not read".formatted(starts.size() - MAX_READS),
                         "check again when the link is copying them"));
-        var read = Replies.flatEach(
+        var read = Task.flatCollect(
                 checks,
                 start -> LinkCheck.orUnknown("the records of " + start.mirror(), check(source, start))
-                        .map(Reply::of));
+                        .asTask());
         return LinkCheck.all(List.of(LinkCheck.orUnknown("the records", read), Promise.completed(unread)));
     }
 
-    private static Promise<Reply<List<Difference>>> check(SourceCluster source, Start start) {
-        var found = Replies.then(
-                PartitionRequests.offset(source, start.address(), PartitionRequests.EARLIEST),
-                earliest -> PartitionRequests.problemAt(source, start.address(), Math.max(earliest, start.offset())));
-        return Replies.map(
-                found,
+    private static Task<List<Difference>> check(SourceCluster source, Start start) {
+        var found = PartitionRequests.offset(source, start.address(), PartitionRequests.EARLIEST)
+                .then(earliest ->
+                        PartitionRequests.problemAt(source, start.address(), Math.max(earliest, start.offset())));
+        return found.map(
                 problem -> problem.isEmpty()
                         ? List.of()
                         : List.of(

@@ -4,13 +4,12 @@ import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.GroupRequests.ListedGroup;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import java.util.HashMap;
 import java.util.List;
@@ -34,13 +33,12 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
     }
 
     /// Every broker checks the permission before it says that it is not the coordinator.
-    private Promise<Reply<List<Difference>>> hiddenGroups() {
+    private Task<List<Difference>> hiddenGroups() {
         var probes = LinkCheck.probes(link.spec().groups());
         var request = new DescribeGroupsRequestData().setGroups(List.copyOf(probes.keySet()));
-        return Replies.map(
-                source.sendToAny(
-                        new Call<>(ApiKeys.DESCRIBE_GROUPS, 0, 5, _ -> request, DescribeGroupsResponseData.class)),
-                response -> response.groups().stream()
+        return source.sendToAny(
+                        new Call<>(ApiKeys.DESCRIBE_GROUPS, 0, 5, _ -> request, DescribeGroupsResponseData.class))
+                .map(response -> response.groups().stream()
                         .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
                         .map(group -> new Difference(
                                 Difference.Kind.GROUP,
@@ -52,40 +50,41 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
     }
 
     /// With a prefix, groups of the same name normally run in both clusters.
-    private Promise<Reply<List<Difference>>> ownOffsets() {
-        if (!link.spec().prefix().isEmpty() || link.spec().groups().included().isEmpty())
-            return Replies.answered(List.of());
-        return Replies.then(
-                GroupRequests.list(cluster),
-                own -> Replies.then(GroupRequests.list(source), theirs -> {
+    private Task<List<Difference>> ownOffsets() {
+        if (!link.spec().prefix().isEmpty() || link.spec().groups().included().isEmpty()) return Task.of(List.of());
+        return GroupRequests.list(cluster)
+                .then(own -> GroupRequests.list(source).then(theirs -> {
                     var byName = new HashMap<String, ListedGroup>();
                     own.forEach(group -> byName.put(group.name(), group));
-                    return Replies.flatEach(theirs, there -> {
+                    return Task.flatCollect(theirs, there -> {
                         var here = byName.get(there.name());
                         return here == null || !link.spec().groups().matches(there.name())
-                                ? Replies.answered(List.of())
+                                ? Task.of(List.of())
                                 : compare(here, there);
                     });
                 }));
     }
 
     /// The local offsets are read first, so a copied start offset of a share group is never ahead.
-    private Promise<Reply<List<Difference>>> compare(ListedGroup here, ListedGroup there) {
+    private Task<List<Difference>> compare(ListedGroup here, ListedGroup there) {
         if (here.isShareGroup() != there.isShareGroup())
-            return Replies.answered(List.of(difference(here, "is a share group in only one of the clusters")));
-        return Replies.then(
-                GroupRequests.offsets(cluster, here, topics::contains, false),
-                own -> Replies.map(GroupRequests.offsets(source, there, topics::contains, false), theirs -> {
-                    var atSource =
-                            theirs.stream().collect(Collectors.toMap(GroupOffset::partition, GroupOffset::offset));
-                    return own.stream()
-                            .filter(offset -> offset.isOwn() || here.isShareGroup())
-                            .flatMap(offset ->
-                                    compare(here, offset, atSource.getOrDefault(offset.partition(), offset.offset()))
-                                            .stream())
-                            .limit(1)
-                            .toList();
-                }));
+            return Task.of(List.of(difference(here, "is a share group in only one of the clusters")));
+        return GroupRequests.offsets(cluster, here, topics::contains, false)
+                .then(own -> GroupRequests.offsets(source, there, topics::contains, false)
+                        .map(theirs -> {
+                            var atSource = theirs.stream()
+                                    .collect(Collectors.toMap(GroupOffset::partition, GroupOffset::offset));
+                            return own.stream()
+                                    .filter(offset -> offset.isOwn() || here.isShareGroup())
+                                    .flatMap(
+                                            offset -> compare(
+                                                    here,
+                                                    offset,
+                                                    atSource.getOrDefault(offset.partition(), offset.offset()))
+                                                    .stream())
+                                    .limit(1)
+                                    .toList();
+                        }));
     }
 
     /// From the time of forwarding on, a group that is ahead here has moved.

@@ -1,15 +1,15 @@
 package io.millrace.link.check;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.duty.LinkStatuses;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkStatus;
@@ -40,7 +40,7 @@ public final class LinkCheck {
     private LinkCheck() {}
 
     /// @param link need not exist yet
-    public static Promise<LinkAnswer> run(LocalCluster cluster, Link link, Supplier<Reply<SourceCluster>> source) {
+    public static Promise<LinkAnswer> run(LocalCluster cluster, Link link, Supplier<Result<SourceCluster>> source) {
         var parts = new ArrayList<Promise<List<Difference>>>();
         if (!link.spec().isBridge())
             parts.add(orUnknown("the source", Sources.use(source.get(), opened -> compare(cluster, link, opened))));
@@ -50,10 +50,10 @@ public final class LinkCheck {
     }
 
     /// An ended link is taken for a copying link, which shows the topics that the source has created since.
-    private static Promise<Reply<List<Difference>>> compare(LocalCluster cluster, Link link, SourceCluster source) {
+    private static Task<List<Difference>> compare(LocalCluster cluster, Link link, SourceCluster source) {
         var timeout = cluster.loop().schedule(TIMEOUT_NS, source::close);
         var copying = link.with(Link.Mode.COPYING);
-        var compared = Replies.then(SourceSnapshot.take(source, copying, cluster.image()), snapshot -> {
+        var compared = SourceSnapshot.take(source, copying, cluster.image()).then(snapshot -> {
             var plan = new TopicPlan(copying, snapshot, cluster.image());
             return all(List.of(
                             new TopicCheck(cluster, source, link, plan, snapshot).run(),
@@ -69,7 +69,7 @@ public final class LinkCheck {
                                             .run()),
                             orUnknown("the settings of the brokers", BrokerSettings.compare(cluster, source)),
                             orUnknown("the ACLs", new AccessCheck(cluster, source, link, plan, snapshot).run())))
-                    .map(Reply::of);
+                    .asTask();
         });
         compared.thenAccept(_ -> timeout.cancel());
         return compared;
@@ -123,10 +123,8 @@ public final class LinkCheck {
         return listed;
     }
 
-    static Promise<List<Difference>> orUnknown(String subject, Promise<Reply<List<Difference>>> check) {
-        return check.map(reply -> reply instanceof Reply.Answered<List<Difference>> found
-                ? found.value()
-                : List.of(Difference.unknown(subject, Replies.failureOf(reply))));
+    static Promise<List<Difference>> orUnknown(String subject, Task<List<Difference>> check) {
+        return check.orElse(failure -> List.of(Difference.unknown(subject, failure.message())));
     }
 
     static Promise<List<Difference>> all(List<Promise<List<Difference>>> checks) {

@@ -3,15 +3,13 @@ package io.millrace.link.check;
 import io.millrace.config.ConfigSource;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +23,13 @@ import org.apache.kafka.common.protocol.Errors;
 /// @param topics the names at the source of the copied topics and views
 record ShareGroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<String> topics) {
 
-    Promise<Reply<List<Difference>>> run() {
-        if (link.mode() == Link.Mode.ENDED) return Replies.answered(List.of());
-        return Replies.then(
-                GroupRequests.list(cluster),
-                own -> Replies.then(GroupRequests.list(source), theirs -> {
+    Task<List<Difference>> run() {
+        if (link.mode() == Link.Mode.ENDED) return Task.of(List.of());
+        return GroupRequests.list(cluster)
+                .then(own -> GroupRequests.list(source).then(theirs -> {
                     var copied =
                             own.stream().map(GroupRequests.ListedGroup::name).collect(Collectors.toSet());
-                    return Replies.flatEach(
+                    return Task.flatCollect(
                             theirs.stream()
                                     .filter(group -> group.isShareGroup()
                                             && link.spec().groups().matches(group.name()))
@@ -42,19 +39,18 @@ record ShareGroupCheck(LocalCluster cluster, SourceCluster source, Link link, Se
     }
 
     /// @param isCopied whether the group exists here. The link copies its settings before that
-    private Promise<Reply<List<Difference>>> check(GroupRequests.ListedGroup group, boolean isCopied) {
-        return Replies.then(GroupRequests.offsets(source, group, topics::contains, true), offsets -> {
+    private Task<List<Difference>> check(GroupRequests.ListedGroup group, boolean isCopied) {
+        return GroupRequests.offsets(source, group, topics::contains, true).then(offsets -> {
             var found = new ArrayList<Difference>();
-            if (offsets.isEmpty()) return Replies.answered(found);
+            if (offsets.isEmpty()) return Task.of(found);
             if (offsets.stream().allMatch(offset -> offset.state() == null)
                     || !cluster.image().level().includes(ClusterLevel.COMPLETE_CUTOVERS))
                 found.add(difference(
                         group.name(),
                         "would get the finished records after its first unfinished record again",
                         "let it finish its retries before it moves; between Millrace clusters, upgrade both"));
-            return Replies.map(
-                    SourceSnapshot.describeConfigs(source, ConfigResource.Kind.GROUP, List.of(group.name())),
-                    results -> {
+            return SourceSnapshot.describeConfigs(source, ConfigResource.Kind.GROUP, List.of(group.name()))
+                    .map(results -> {
                         var result = results.getFirst();
                         if (result.errorCode() != 0)
                             found.add(difference(

@@ -3,9 +3,7 @@ package io.millrace.link.check;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.sync.ForwardedCreation;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
@@ -16,6 +14,7 @@ import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkSpec;
 import java.util.ArrayList;
@@ -78,11 +77,10 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
         return found;
     }
 
-    private Promise<Reply<List<Difference>>> hiddenTopics() {
+    private Task<List<Difference>> hiddenTopics() {
         var probes = LinkCheck.probes(link.spec().topics());
-        return Replies.map(
-                source.metadata(probes.keySet()),
-                metadata -> metadata.topics().values().stream()
+        return source.metadata(probes.keySet())
+                .map(metadata -> metadata.topics().values().stream()
                         .filter(topic -> topic.code() == Errors.TOPIC_AUTHORIZATION_FAILED)
                         .map(
                                 topic -> new Difference(
@@ -95,23 +93,21 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
     }
 
     /// The mirrors are asked first, so that records which the source deletes meanwhile do not count.
-    private Promise<Reply<List<Difference>>> skippedRecords() {
-        if (link.spec().startMs() == LinkSpec.FROM_BEGINNING) return Replies.answered(List.of());
+    private Task<List<Difference>> skippedRecords() {
+        if (link.spec().startMs() == LinkSpec.FROM_BEGINNING) return Task.of(List.of());
         var starts = plan.topics().stream()
                 .filter(topic ->
                         !topic.settings().isCompacted() && !topic.origin().isDelayLog())
                 .flatMap(topic -> snapshot.metadata().find(topic.origin()).orElseThrow().partitions().stream()
                         .map(there -> new Pair(topic.name(), there, begun(topic.mirror(), there.index()))))
                 .toList();
-        return Replies.then(
-                PartitionRequests.offsets(
+        return PartitionRequests.offsets(
                         cluster,
                         starts.stream().flatMap(pair -> pair.here().stream()).toList(),
-                        PartitionRequests.EARLIEST),
-                own -> Replies.map(
-                        PartitionRequests.offsets(
-                                source, starts.stream().map(Pair::there).toList(), PartitionRequests.EARLIEST),
-                        theirs -> {
+                        PartitionRequests.EARLIEST)
+                .then(own -> PartitionRequests.offsets(
+                                source, starts.stream().map(Pair::there).toList(), PartitionRequests.EARLIEST)
+                        .map(theirs -> {
                             var skipped = new TreeMap<String, Long>();
                             for (var pair : starts) {
                                 var there = pair.there();

@@ -1,9 +1,10 @@
 package io.millrace.link.cluster;
 
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// The brokers of a cluster.
@@ -13,7 +14,12 @@ public interface Brokers {
     List<Integer> nodes();
 
     /// See [io.millrace.link.connection.SourceConnection#send].
-    <R extends ApiMessage> Promise<Reply<R>> send(int node, Call<R> call);
+    <R extends ApiMessage> Task<R> send(int node, Call<R> call);
 
-    Promise<Reply<Integer>> coordinatorOf(String group);
+    Task<Integer> coordinatorOf(String group);
+
+    /// Divides `items` among requests that take at most `size` of them.
+    static <I> List<List<I>> chunks(Collection<I> items, int size) {
+        return items.stream().gather(Gatherers.<I>windowFixed(size)).toList();
+    }
 }

@@ -2,8 +2,7 @@ package io.millrace.link.cluster;
 
 import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.wire.DeliveryCountsField;
 import io.millrace.wire.OwnOffsetField;
@@ -41,16 +40,16 @@ public final class GroupRequests {
     private GroupRequests() {}
 
     /// The groups that one broker coordinates.
-    public static Promise<Reply<List<ListedGroup>>> list(Brokers brokers, int node) {
+    public static Task<List<ListedGroup>> list(Brokers brokers, int node) {
         var call =
                 new Call<>(ApiKeys.LIST_GROUPS, 0, 5, _ -> new ListGroupsRequestData(), ListGroupsResponseData.class);
-        return Replies.then(brokers.send(node, call), response -> {
+        return brokers.send(node, call).then(response -> {
             if (response.errorCode() != 0)
-                return Replies.failed(
+                return Task.failed(
                         "broker %d does not list its groups: %s".formatted(node, Errors.forCode(response.errorCode())));
             if (response.groups().size() > MAX_GROUPS)
-                return Replies.failed("broker %d has more than %d groups".formatted(node, MAX_GROUPS));
-            return Replies.answered(response.groups().stream()
+                return Task.failed("broker %d has more than %d groups".formatted(node, MAX_GROUPS));
+            return Task.of(response.groups().stream()
                     .map(group -> new ListedGroup(
                             group.groupId(), node, group.groupType().equalsIgnoreCase("share"), group.groupState()))
                     .sorted(Comparator.comparing(ListedGroup::name))
@@ -58,57 +57,54 @@ public final class GroupRequests {
         });
     }
 
-    public static Promise<Reply<List<ListedGroup>>> list(Brokers brokers) {
-        return Replies.flatEach(brokers.nodes(), node -> list(brokers, node));
+    public static Task<List<ListedGroup>> list(Brokers brokers) {
+        return Task.flatCollect(brokers.nodes(), node -> list(brokers, node));
     }
 
     /// A group by its name; empty if it does not exist.
-    public static Promise<Reply<Optional<ListedGroup>>> find(Brokers brokers, String name) {
-        return Replies.then(
-                locate(brokers, name, false),
-                located -> Replies.then(list(brokers, located.coordinator()), all -> {
+    public static Task<Optional<ListedGroup>> find(Brokers brokers, String name) {
+        return locate(brokers, name, false)
+                .then(located -> list(brokers, located.coordinator()).then(all -> {
                     var listed = all.stream()
                             .filter(group -> group.name().equals(name))
                             .findFirst();
-                    if (listed.isPresent()) return Replies.answered(listed);
+                    if (listed.isPresent()) return Task.of(listed);
                     // a listing also lacks a group whose coordinator has just moved, or that the user may not see
-                    return Replies.map(
-                            hasMembers(brokers, located),
-                            hasMembers -> Optional.of(located).filter(_ -> hasMembers));
+                    return hasMembers(brokers, located)
+                            .map(hasMembers -> Optional.of(located).filter(_ -> hasMembers));
                 }));
     }
 
     /// A group by its name, without its state.
-    public static Promise<Reply<ListedGroup>> locate(Brokers brokers, String name, boolean isShareGroup) {
-        return Replies.map(brokers.coordinatorOf(name), node -> new ListedGroup(name, node, isShareGroup, ""));
+    public static Task<ListedGroup> locate(Brokers brokers, String name, boolean isShareGroup) {
+        return brokers.coordinatorOf(name).map(node -> new ListedGroup(name, node, isShareGroup, ""));
     }
 
-    public static Promise<Reply<Boolean>> hasMembers(Brokers brokers, String name) {
-        return Replies.then(locate(brokers, name, false), group -> hasMembers(brokers, group));
+    public static Task<Boolean> hasMembers(Brokers brokers, String name) {
+        return locate(brokers, name, false).then(group -> hasMembers(brokers, group));
     }
 
-    public static Promise<Reply<Boolean>> hasMembers(Brokers brokers, ListedGroup group) {
-        if (!group.state().isEmpty()) return Replies.answered(isActive(group));
+    public static Task<Boolean> hasMembers(Brokers brokers, ListedGroup group) {
+        if (!group.state().isEmpty()) return Task.of(isActive(group));
         var call = new Call<>(
                 ApiKeys.DESCRIBE_GROUPS,
                 0,
                 5,
                 _ -> new DescribeGroupsRequestData().setGroups(List.of(group.name())),
                 DescribeGroupsResponseData.class);
-        return Replies.then(brokers.send(group.coordinator(), call), response -> {
+        return brokers.send(group.coordinator(), call).then(response -> {
             for (var found : response.groups()) if (found.errorCode() != 0) return failed(group, found.errorCode());
             // DescribeGroups calls every group dead that is not a classic group.
             if (response.groups().stream().anyMatch(found -> found.groupState().equals("Dead")))
                 return isListedAsActive(brokers, group);
-            return Replies.answered(response.groups().stream()
+            return Task.of(response.groups().stream()
                     .anyMatch(found -> !found.members().isEmpty()));
         });
     }
 
-    private static Promise<Reply<Boolean>> isListedAsActive(Brokers brokers, ListedGroup group) {
-        return Replies.map(
-                list(brokers, group.coordinator()),
-                all -> all.stream().anyMatch(listed -> listed.name().equals(group.name()) && isActive(listed)));
+    private static Task<Boolean> isListedAsActive(Brokers brokers, ListedGroup group) {
+        return list(brokers, group.coordinator())
+                .map(all -> all.stream().anyMatch(listed -> listed.name().equals(group.name()) && isActive(listed)));
     }
 
     private static boolean isActive(ListedGroup group) {
@@ -116,18 +112,17 @@ public final class GroupRequests {
     }
 
     /// All offsets of a group that is known by its name.
-    public static Promise<Reply<Map<TopicPartition, GroupOffset>>> offsets(
-            Brokers brokers, String name, boolean isShareGroup) {
-        return Replies.map(
-                Replies.then(locate(brokers, name, isShareGroup), group -> offsets(brokers, group, _ -> true, false)),
-                GroupOffset::byPartition);
+    public static Task<Map<TopicPartition, GroupOffset>> offsets(Brokers brokers, String name, boolean isShareGroup) {
+        return locate(brokers, name, isShareGroup)
+                .then(group -> offsets(brokers, group, _ -> true, false))
+                .map(GroupOffset::byPartition);
     }
 
     /// The offsets of a group in some topics.
     ///
     /// @param mustBeStable whether to fail while an open transaction may change an offset. A share group at a
     ///                     Millrace cluster then tells its whole state
-    public static Promise<Reply<List<GroupOffset>>> offsets(
+    public static Task<List<GroupOffset>> offsets(
             Brokers brokers, ListedGroup group, Predicate<String> topics, boolean mustBeStable) {
         if (group.isShareGroup()) return startOffsets(brokers, group, topics, mustBeStable);
         var call = new Call<>(
@@ -139,7 +134,7 @@ public final class GroupRequests {
                         .setTopics(null)
                         .setRequireStable(mustBeStable && version >= 7),
                 OffsetFetchResponseData.class);
-        return Replies.then(brokers.send(group.coordinator(), call), response -> {
+        return brokers.send(group.coordinator(), call).then(response -> {
             if (!isAnswer(response.errorCode())) return failed(group, response.errorCode());
             var offsets = new ArrayList<GroupOffset>();
             for (var topic : response.topics()) {
@@ -159,11 +154,11 @@ public final class GroupRequests {
                             null));
                 }
             }
-            return Replies.answered(offsets);
+            return Task.of(offsets);
         });
     }
 
-    private static Promise<Reply<List<GroupOffset>>> startOffsets(
+    private static Task<List<GroupOffset>> startOffsets(
             Brokers brokers, ListedGroup group, Predicate<String> topics, boolean withStates) {
         var request = new DescribeShareGroupOffsetsRequestData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
@@ -172,7 +167,7 @@ public final class GroupRequests {
         if (withStates) ShareStateField.request(request.groups().getFirst());
         var call = new Call<>(
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 0, _ -> request, DescribeShareGroupOffsetsResponseData.class);
-        return Replies.then(brokers.send(group.coordinator(), call), response -> {
+        return brokers.send(group.coordinator(), call).then(response -> {
             var found = response.groups().getFirst();
             if (!isAnswer(found.errorCode())) return failed(group, found.errorCode());
             var offsets = new ArrayList<GroupOffset>();
@@ -190,12 +185,12 @@ public final class GroupRequests {
                             ShareStateField.read(partition)));
                 }
             }
-            return Replies.answered(offsets);
+            return Task.of(offsets);
         });
     }
 
     /// Whether workers of a share group hold records of a partition. Only Millrace tells that.
-    public static Promise<Reply<Boolean>> hasLockedRecords(Brokers brokers, String group, PartitionAddress partition) {
+    public static Task<Boolean> hasLockedRecords(Brokers brokers, String group, PartitionAddress partition) {
         var topic = new DescribeShareGroupOffsetsRequestTopic()
                 .setTopicName(partition.topic())
                 .setPartitions(List.of(partition.index()));
@@ -206,14 +201,13 @@ public final class GroupRequests {
         DeliveryCountsField.request(request);
         var call = new Call<>(
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 0, _ -> request, DescribeShareGroupOffsetsResponseData.class);
-        return Replies.then(
-                brokers.send(partition.leader(), call),
-                response -> response.groups().getFirst().topics().stream()
+        return brokers.send(partition.leader(), call)
+                .then(response -> response.groups().getFirst().topics().stream()
                         .findFirst()
                         .flatMap(found ->
                                 DeliveryCountsField.read(found.partitions().getFirst()))
-                        .map(counts -> Replies.answered(counts.inFlight() > 0))
-                        .orElseGet(() -> Replies.failed(
+                        .map(counts -> Task.of(counts.inFlight() > 0))
+                        .orElseGet(() -> Task.failed(
                                 "the leader of " + partition.name() + " does not count its locked records")));
     }
 
@@ -221,8 +215,8 @@ public final class GroupRequests {
         return code == 0 || code == Errors.GROUP_ID_NOT_FOUND.code();
     }
 
-    private static <T> Promise<Reply<T>> failed(ListedGroup group, short code) {
-        return Replies.failed(
+    private static <T> Task<T> failed(ListedGroup group, short code) {
+        return Task.failed(
                 switch (Errors.forCode(code)) {
                     case UNSTABLE_OFFSET_COMMIT -> "an open transaction has offsets of group " + group.name();
                     case GROUP_AUTHORIZATION_FAILED ->

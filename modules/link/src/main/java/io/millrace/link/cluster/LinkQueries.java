@@ -1,12 +1,11 @@
 package io.millrace.link.cluster;
 
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkQueryField;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -22,24 +21,24 @@ public final class LinkQueries {
     @FunctionalInterface
     public interface Sender {
 
-        Promise<Reply<ListPartitionReassignmentsResponseData>> send(Call<ListPartitionReassignmentsResponseData> call);
+        Task<ListPartitionReassignmentsResponseData> send(Call<ListPartitionReassignmentsResponseData> call);
     }
 
     private LinkQueries() {}
 
-    public static <R extends LinkReport> Promise<Reply<R>> ask(Sender sender, LinkQuery query, Class<R> type) {
+    public static <R extends LinkReport> Task<R> ask(Sender sender, LinkQuery query, Class<R> type) {
         var call = new Call<>(
                 ApiKeys.LIST_PARTITION_REASSIGNMENTS,
                 0,
                 0,
                 _ -> LinkQueryField.request(query),
                 ListPartitionReassignmentsResponseData.class);
-        return Replies.then(sender.send(call), response -> {
+        return sender.send(call).then(response -> {
             if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code())
-                return Replies.failed("the link's user needs permission to describe the cluster at the source");
+                return Task.failed("the link's user needs permission to describe the cluster at the source");
             var report = LinkQueryField.report(response).orElse(null);
-            if (type.isInstance(report)) return Replies.answered(type.cast(report));
-            return Replies.failed(
+            if (type.isInstance(report)) return Task.of(type.cast(report));
+            return Task.failed(
                     report instanceof LinkReport.Failed(var reason)
                             ? reason
                             : "a node does not answer questions about links");
@@ -47,19 +46,17 @@ public final class LinkQueries {
     }
 
     /// Empty if the source is Kafka, or Millrace at a feature level without links.
-    public static Promise<Reply<Optional<LinkReport.Source>>> describeSource(SourceCluster source, Uuid link) {
+    public static Task<Optional<LinkReport.Source>> describeSource(SourceCluster source, Uuid link) {
         var request = new ApiVersionsRequestData()
                 .setClientSoftwareName("millrace-link")
                 .setClientSoftwareVersion("1");
-        return Replies.then(
-                source.sendToAny(new Call<>(ApiKeys.API_VERSIONS, 0, 3, _ -> request, ApiVersionsResponseData.class)),
-                versions -> {
+        return source.sendToAny(new Call<>(ApiKeys.API_VERSIONS, 0, 3, _ -> request, ApiVersionsResponseData.class))
+                .then(versions -> {
                     var level = versions.finalizedFeatures().find(ClusterLevel.FEATURE);
                     if (level == null || level.maxVersionLevel() < ClusterLevel.LINKS.number())
-                        return Replies.answered(Optional.empty());
-                    return Replies.map(
-                            ask(source::sendToAny, new LinkQuery.OfSource(link), LinkReport.Source.class),
-                            Optional::of);
+                        return Task.of(Optional.empty());
+                    return ask(source::sendToAny, new LinkQuery.OfSource(link), LinkReport.Source.class)
+                            .map(Optional::of);
                 });
     }
 }

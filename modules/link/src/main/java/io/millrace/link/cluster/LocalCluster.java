@@ -3,7 +3,6 @@ package io.millrace.link.cluster;
 import io.millrace.config.ConfigValues;
 import io.millrace.disk.FileSlice;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.query.ReplicaReport;
@@ -15,6 +14,8 @@ import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.RecordReader;
 import io.millrace.net.Loop;
@@ -87,11 +88,12 @@ public final class LocalCluster implements Brokers {
     }
 
     /// The same, with a refusal as a failure.
-    public Promise<Reply<ControllerResponse>> change(ControllerCommand command) {
+    public Task<ControllerResponse> change(ControllerCommand command) {
         return submit(command)
-                .map(response -> response instanceof ControllerResponse.Refused refused
-                        ? Reply.failed(refused.message())
-                        : Reply.of(response));
+                .<ControllerResponse>tryMap(response -> response instanceof ControllerResponse.Refused refused
+                        ? Result.failed(refused.message())
+                        : Result.of(response))
+                .guarded(SourceCluster::onUnusableAnswer);
     }
 
     /// Asks all nodes about their replicas of these topics. Each answers with metadata that is as new as [#image].
@@ -99,71 +101,73 @@ public final class LocalCluster implements Brokers {
         var query = new LinkQuery.OfReplicas(image().index(), ids);
         var asked = ids.isEmpty() ? List.<Integer>of() : nodes();
         return Promise.allOf(asked.stream()
-                        .map(node -> ask(node, query, LinkReport.Replicas.class))
+                        .map(node -> ask(node, query, LinkReport.Replicas.class).result())
                         .toList())
                 .map(replies -> {
                     var all = new ArrayList<ReplicaReport>();
                     for (var reply : replies)
-                        if (reply instanceof Reply.Answered<LinkReport.Replicas> answer)
+                        if (reply instanceof Result.Success<LinkReport.Replicas> answer)
                             all.addAll(answer.value().all());
                     return new LinkReport.Replicas(all);
                 });
     }
 
-    public <R extends LinkReport> Promise<Reply<R>> ask(int node, LinkQuery query, Class<R> type) {
+    public <R extends LinkReport> Task<R> ask(int node, LinkQuery query, Class<R> type) {
         return LinkQueries.ask(call -> send(node, QUERY_CHANNEL, call, QUERY_TIMEOUT), query, type);
     }
 
     @Override
-    public <R extends ApiMessage> Promise<Reply<R>> send(int node, Call<R> call) {
-        return Replies.then(
-                send(node, 0, call, node == context.nodeId() ? OWN_TIMEOUT : TIMEOUT),
-                response -> response instanceof FetchResponseData fetched
-                        ? Replies.map(readFiles(fetched), _ -> response)
-                        : Replies.answered(response));
+    public <R extends ApiMessage> Task<R> send(int node, Call<R> call) {
+        return send(node, 0, call, node == context.nodeId() ? OWN_TIMEOUT : TIMEOUT)
+                .then(response -> response instanceof FetchResponseData fetched
+                        ? readFiles(fetched).map(_ -> response)
+                        : Task.of(response));
     }
 
-    private <R extends ApiMessage> Promise<Reply<R>> send(int node, int channel, Call<R> call, Duration timeout) {
-        if (node < 0) return Replies.failed("a partition has no leader in this cluster");
+    private <R extends ApiMessage> Task<R> send(int node, int channel, Call<R> call, Duration timeout) {
+        if (node < 0) return Task.failed("a partition has no leader in this cluster");
         int version = call.maxVersion();
         return clients.send(node, channel, call.api(), version, call.request().apply(version), timeout)
-                .map(outcome -> switch (outcome) {
+                .<R>tryMap(outcome -> switch (outcome) {
                     case BrokerClient.Outcome.Response(var message) ->
-                        Reply.of(call.responseType().cast(message));
+                        Result.of(call.responseType().cast(message));
                     case BrokerClient.Outcome.NoResponse(var reason) ->
-                        Reply.failed("node %d does not answer: %s".formatted(node, reason));
-                });
+                        Result.failed("node %d does not answer: %s".formatted(node, reason));
+                })
+                .guarded(SourceCluster::onUnusableAnswer);
     }
 
     /// A response of this node itself has parts of files instead of bytes.
-    private Promise<Reply<List<FetchResponseData.PartitionData>>> readFiles(FetchResponseData response) {
-        return Replies.each(
+    private Task<List<FetchResponseData.PartitionData>> readFiles(FetchResponseData response) {
+        return Task.collect(
                 response.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .toList(),
                 partition -> {
                     if (!(partition.records() instanceof ZeroCopyRecords(var _, FileSlice file)))
-                        return Replies.answered(partition);
+                        return Task.of(partition);
                     var read = onFileThread(() -> read(file), file::release);
                     read.thenAccept(_ -> file.release());
-                    return Replies.map(read, bytes -> partition.setRecords(MemoryRecords.readableRecords(bytes)));
+                    return read.map(bytes -> partition.setRecords(MemoryRecords.readableRecords(bytes)));
                 });
     }
 
     /// Runs work that blocks or takes long.
     ///
     /// @param ifAbandoned runs on that thread if this loop has ended meanwhile
-    public <T> Promise<Reply<T>> onFileThread(Supplier<Reply<T>> work, Runnable ifAbandoned) {
+    public <T> Task<T> onFileThread(Supplier<Result<T>> work, Runnable ifAbandoned) {
         return FileTaskRunner.of(context)
-                .submit(shard, work, () -> Reply.<T>failed("a log cannot be read"), _ -> ifAbandoned.run())
-                .orElseGet(() -> Replies.failed("the file threads are busy"));
+                .submit(shard, work, () -> Result.<T>failed("a log cannot be read"), _ -> ifAbandoned.run())
+                .map(Task::from)
+                .orElseGet(() -> Task.failed("the file threads are busy"))
+                .guarded(SourceCluster::onUnusableAnswer);
     }
 
-    private static Reply<ByteBuffer> read(FileSlice file) {
+    private static Result<ByteBuffer> read(FileSlice file) {
         try {
-            return Reply.of(file.readFully());
+            return Result.of(file.readFully());
         } catch (IOException e) {
-            return Reply.failed("a log cannot be read: " + e.getMessage());
+            return Result.failed("a log cannot be read: " + e.getMessage());
         }
     }
 
@@ -177,11 +181,11 @@ public final class LocalCluster implements Brokers {
     }
 
     @Override
-    public Promise<Reply<Integer>> coordinatorOf(String group) {
+    public Task<Integer> coordinatorOf(String group) {
         return createInternal(TopicNameRules.CONSUMER_OFFSETS)
-                .map(_ -> CoordinatorLocation.find(image(), TopicNameRules.CONSUMER_OFFSETS, group)
-                        .map(location -> Reply.of(location.node()))
-                        .orElseGet(() -> Reply.failed("group " + group + " has no coordinator in this cluster")));
+                .tryMap(_ -> CoordinatorLocation.find(image(), TopicNameRules.CONSUMER_OFFSETS, group)
+                        .map(location -> Result.of(location.node()))
+                        .orElseGet(() -> Result.failed("group " + group + " has no coordinator in this cluster")));
     }
 
     /// See [AutoTopicCreator#createInternal].

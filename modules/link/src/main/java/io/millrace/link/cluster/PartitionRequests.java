@@ -1,10 +1,9 @@
 package io.millrace.link.cluster;
 
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.log.EpochEnd;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +67,7 @@ public final class PartitionRequests {
     }
 
     /// Reads up to `maxBytes`, but at least the batch at `offset`. Waits for a moment if there is none.
-    public static Promise<Reply<Read>> read(Brokers brokers, PartitionAddress address, long offset, int maxBytes) {
+    public static Task<Read> read(Brokers brokers, PartitionAddress address, long offset, int maxBytes) {
         return read(
                 brokers,
                 address,
@@ -76,17 +75,16 @@ public final class PartitionRequests {
                 new FetchRequestData().setMaxBytes(maxBytes).setMinBytes(1).setMaxWaitMs(READ_WAIT_MS));
     }
 
-    private static Promise<Reply<Read>> read(
-            Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {
-        return Replies.then(fetch(brokers, address, offset, request), partition -> {
+    private static Task<Read> read(Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {
+        return fetch(brokers, address, offset, request).then(partition -> {
             if (partition.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code())
-                return Replies.answered(new Read(true, -1, List.of()));
+                return Task.of(new Read(true, -1, List.of()));
             if (partition.errorCode() != 0) return failed(address, partition.errorCode());
             var fetched = FetchedBatches.copyOf(partition);
             if (fetched.batches().isEmpty() && !fetched.problem().isEmpty() && request.minBytes() > 0)
-                return Replies.failed(
+                return Task.failed(
                         "the batch at offset %d of %s is invalid: %s".formatted(offset, address, fetched.problem()));
-            return Replies.answered(new Read(false, partition.highWatermark(), fetched.batches()));
+            return Task.of(new Read(false, partition.highWatermark(), fetched.batches()));
         });
     }
 
@@ -94,39 +92,38 @@ public final class PartitionRequests {
     ///
     /// A broker handles one fetch of a connection at a time, so the waits for many partitions would add up to a
     /// timeout.
-    public static Promise<Reply<Read>> readBefore(Brokers brokers, PartitionAddress address, long end) {
-        return Replies.then(read(brokers, address, end - 1, new FetchRequestData().setMaxBytes(1)), atOnce -> {
-            if (atOnce.isOutOfRange() || !atOnce.batches().isEmpty()) return Replies.answered(atOnce);
-            return Replies.then(
-                    isOutOfRange(brokers, address, end),
-                    isMissing -> isMissing ? Replies.answered(atOnce) : read(brokers, address, end - 1, 1));
-        });
+    public static Task<Read> readBefore(Brokers brokers, PartitionAddress address, long end) {
+        return read(brokers, address, end - 1, new FetchRequestData().setMaxBytes(1))
+                .then(atOnce -> {
+                    if (atOnce.isOutOfRange() || !atOnce.batches().isEmpty()) return Task.of(atOnce);
+                    return isOutOfRange(brokers, address, end)
+                            .then(isMissing -> isMissing ? Task.of(atOnce) : read(brokers, address, end - 1, 1));
+                });
     }
 
-    private static Promise<Reply<FetchResponseData.PartitionData>> fetch(
+    private static Task<FetchResponseData.PartitionData> fetch(
             Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {
         addTo(request, address, offset, request.maxBytes());
-        return Replies.then(
-                brokers.send(address.leader(), fetchCall(request, address.hasTopicId())),
-                response -> response.responses().stream()
+        return brokers.send(address.leader(), fetchCall(request, address.hasTopicId()))
+                .then(response -> response.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .findFirst()
-                        .map(Replies::answered)
+                        .map(Task::of)
                         .orElseGet(() -> failed(address, response.errorCode())));
     }
 
     /// Where the earliest aborted transaction begins that is open at `offset`; `offset` itself if there is none.
-    public static Promise<Reply<Long>> startOfAborted(Brokers brokers, PartitionAddress address, long offset) {
+    public static Task<Long> startOfAborted(Brokers brokers, PartitionAddress address, long offset) {
         var request = new FetchRequestData()
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setMaxBytes(1)
                 .setMinBytes(1)
                 .setMaxWaitMs(READ_WAIT_MS);
-        return Replies.then(fetch(brokers, address, offset, request), partition -> {
+        return fetch(brokers, address, offset, request).then(partition -> {
             if (partition.errorCode() != 0) return failed(address, partition.errorCode());
             if (FetchedBatches.of(partition).batches().isEmpty() && partition.lastStableOffset() != offset)
-                return Replies.failed("offset %d of %s cannot be read yet".formatted(offset, address));
-            return Replies.answered(Stream.ofNullable(partition.abortedTransactions())
+                return Task.failed("offset %d of %s cannot be read yet".formatted(offset, address));
+            return Task.of(Stream.ofNullable(partition.abortedTransactions())
                     .flatMap(List::stream)
                     .map(FetchResponseData.AbortedTransaction::firstOffset)
                     .reduce(offset, Math::min));
@@ -134,52 +131,50 @@ public final class PartitionRequests {
     }
 
     /// Why the batch at `offset` cannot be copied; empty if it can, or there is none.
-    public static Promise<Reply<String>> problemAt(Brokers brokers, PartitionAddress address, long offset) {
-        return Replies.then(
-                fetch(brokers, address, offset, new FetchRequestData().setMaxBytes(1)),
-                partition -> partition.errorCode() != 0
+    public static Task<String> problemAt(Brokers brokers, PartitionAddress address, long offset) {
+        return fetch(brokers, address, offset, new FetchRequestData().setMaxBytes(1))
+                .then(partition -> partition.errorCode() != 0
                         ? failed(address, partition.errorCode())
-                        : Replies.answered(FetchedBatches.of(partition).problem()));
+                        : Task.of(FetchedBatches.of(partition).problem()));
     }
 
     /// Whether `offset` is before the log start or after the log end.
-    public static Promise<Reply<Boolean>> isOutOfRange(Brokers brokers, PartitionAddress address, long offset) {
-        return Replies.map(read(brokers, address, offset, new FetchRequestData().setMaxBytes(1)), Read::isOutOfRange);
+    public static Task<Boolean> isOutOfRange(Brokers brokers, PartitionAddress address, long offset) {
+        return read(brokers, address, offset, new FetchRequestData().setMaxBytes(1))
+                .map(Read::isOutOfRange);
     }
 
     /// The first offset at or after a time, [#EARLIEST] or [#LATEST]; -1 if no record is that late.
-    public static Promise<Reply<Long>> offset(Brokers brokers, PartitionAddress address, long timestamp) {
-        return Replies.map(
-                offsets(brokers, List.of(address), timestamp), found -> found.getOrDefault(address.name(), -1L));
+    public static Task<Long> offset(Brokers brokers, PartitionAddress address, long timestamp) {
+        return offsets(brokers, List.of(address), timestamp).map(found -> found.getOrDefault(address.name(), -1L));
     }
 
     /// From the log start to the high watermark.
-    public static Promise<Reply<OffsetRange>> range(Brokers brokers, PartitionAddress address) {
-        return Replies.then(
-                offset(brokers, address, EARLIEST),
-                start -> Replies.map(
-                        offset(brokers, address, LATEST), end -> new OffsetRange(Math.min(start, end), end)));
+    public static Task<OffsetRange> range(Brokers brokers, PartitionAddress address) {
+        return offset(brokers, address, EARLIEST)
+                .then(start -> offset(brokers, address, LATEST).map(end -> new OffsetRange(Math.min(start, end), end)));
     }
 
     /// Where the records from a time on begin, or else an earlier transaction that is open. The ends are looked up
     /// first, so that no record is missed that arrives between the two requests.
-    public static Promise<Reply<Map<TopicPartition, Long>>> offsetsSince(
+    public static Task<Map<TopicPartition, Long>> offsetsSince(
             Brokers brokers, List<PartitionAddress> addresses, long timeMs) {
-        return Replies.then(
-                offsets(brokers, addresses, LATEST, IsolationLevel.READ_COMMITTED),
-                ends -> Replies.map(offsets(brokers, addresses, timeMs, IsolationLevel.READ_COMMITTED), found -> {
-                    found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
-                    return found;
-                }));
+        return offsets(brokers, addresses, LATEST, IsolationLevel.READ_COMMITTED)
+                .then(ends -> offsets(brokers, addresses, timeMs, IsolationLevel.READ_COMMITTED)
+                        .map(found -> {
+                            found.replaceAll(
+                                    (partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
+                            return found;
+                        }));
     }
 
     /// Like [#offset], for many partitions. Fails unless all of them answer.
-    public static Promise<Reply<Map<TopicPartition, Long>>> offsets(
+    public static Task<Map<TopicPartition, Long>> offsets(
             Brokers brokers, List<PartitionAddress> addresses, long timestamp) {
         return offsets(brokers, addresses, timestamp, IsolationLevel.READ_UNCOMMITTED);
     }
 
-    private static Promise<Reply<Map<TopicPartition, Long>>> offsets(
+    private static Task<Map<TopicPartition, Long>> offsets(
             Brokers brokers, List<PartitionAddress> addresses, long timestamp, IsolationLevel isolation) {
         var requests = new TreeMap<Integer, ListOffsetsRequestData>();
         for (var address : addresses) {
@@ -196,15 +191,15 @@ public final class PartitionRequests {
                             .setCurrentLeaderEpoch(address.leaderEpoch())
                             .setTimestamp(timestamp));
         }
-        var responses = Replies.each(
+        var responses = Task.collect(
                 requests.entrySet(),
                 entry -> brokers.send(
                         entry.getKey(),
                         new Call<>(ApiKeys.LIST_OFFSETS, 4, 7, _ -> entry.getValue(), ListOffsetsResponseData.class)));
-        return Replies.then(responses, all -> offsetsIn(all, addresses));
+        return responses.then(all -> offsetsIn(all, addresses));
     }
 
-    private static Promise<Reply<Map<TopicPartition, Long>>> offsetsIn(
+    private static Task<Map<TopicPartition, Long>> offsetsIn(
             List<ListOffsetsResponseData> responses, List<PartitionAddress> addresses) {
         var answers = new HashMap<TopicPartition, ListOffsetsPartitionResponse>();
         for (var response : responses)
@@ -217,15 +212,15 @@ public final class PartitionRequests {
             if (answer == null || answer.errorCode() != 0)
                 return failed(address, answer == null ? 0 : answer.errorCode());
             if (answer.offset() > FetchedBatches.MAX_OFFSET)
-                return Replies.failed("offset %d of %s is too large".formatted(answer.offset(), address));
+                return Task.failed("offset %d of %s is too large".formatted(answer.offset(), address));
             offsets.put(address.name(), answer.offset());
         }
-        return Replies.answered(offsets);
+        return Task.of(offsets);
     }
 
     /// Where a leader epoch ends. [EpochEnd#UNKNOWN] also if the broker tells that only to other brokers, as Kafka
     /// does before 2.3.
-    public static Promise<Reply<EpochEnd>> endOfEpoch(Brokers brokers, PartitionAddress address, int epoch) {
+    public static Task<EpochEnd> endOfEpoch(Brokers brokers, PartitionAddress address, int epoch) {
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
         request.topics()
                 .add(new OffsetForLeaderTopic()
@@ -236,22 +231,21 @@ public final class PartitionRequests {
                                 .setLeaderEpoch(epoch))));
         var call =
                 new Call<>(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, _ -> request, OffsetForLeaderEpochResponseData.class);
-        return Replies.then(brokers.send(address.leader(), call), response -> {
+        return brokers.send(address.leader(), call).then(response -> {
             var end = response.topics().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .findFirst()
                     .orElse(null);
             if (end == null) return failed(address, (short) 0);
-            if (end.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code())
-                return Replies.answered(EpochEnd.UNKNOWN);
+            if (end.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) return Task.of(EpochEnd.UNKNOWN);
             return end.errorCode() == 0
-                    ? Replies.answered(new EpochEnd(end.leaderEpoch(), end.endOffset()))
+                    ? Task.of(new EpochEnd(end.leaderEpoch(), end.endOffset()))
                     : failed(address, end.errorCode());
         });
     }
 
-    private static <T> Promise<Reply<T>> failed(PartitionAddress address, short code) {
-        return Replies.failed(explain(address, Errors.forCode(code)));
+    private static <T> Task<T> failed(PartitionAddress address, short code) {
+        return Task.failed(explain(address, Errors.forCode(code)));
     }
 
     /// An error of a leader, for operators.

@@ -2,9 +2,10 @@ package io.millrace.link.cluster;
 
 import io.millrace.config.HostPort;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceConnection;
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,12 +26,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The source of a link: finds its brokers, and keeps connections to them.
 ///
 /// Invariant: only brokers that the expected cluster has named are used. So a host name that is switched to
 /// another cluster, or to this cluster, brings no foreign records.
 public final class SourceCluster implements Brokers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SourceCluster.class);
 
     /// The channel of all requests that a broker answers at once.
     private static final int CONTROL_CHANNEL = 0;
@@ -65,7 +70,7 @@ public final class SourceCluster implements Brokers {
     /// Asks for the brokers, and for these topics. Tries as many brokers as the link names.
     ///
     /// @param topics null for all
-    public Promise<Reply<SourceMetadata>> metadata(@Nullable Collection<String> topics) {
+    public Task<SourceMetadata> metadata(@Nullable Collection<String> topics) {
         var request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(false)
                 .setTopics(
@@ -78,33 +83,32 @@ public final class SourceCluster implements Brokers {
                 new Call<>(ApiKeys.METADATA, 7, 12, _ -> request, MetadataResponseData.class), bootstrap.size());
     }
 
-    private Promise<Reply<SourceMetadata>> metadata(Call<MetadataResponseData> call, int attempts) {
+    private Task<SourceMetadata> metadata(Call<MetadataResponseData> call, int attempts) {
         var asked = contact;
-        return Replies.then(sendToAny(call), response -> accept(asked, response))
-                .flatMap(reply -> {
-                    if (!(reply instanceof Reply.Failed<SourceMetadata> failure)) return Promise.completed(reply);
-                    if (failure.isUnsupported()) return Replies.failed(asked + " is older than Kafka 2.1");
-                    turnAwayFrom(asked);
-                    return attempts > 1 ? metadata(call, attempts - 1) : Promise.completed(reply);
-                });
+        return sendToAny(call).then(response -> accept(asked, response)).handle(reply -> {
+            if (reply instanceof Result.Success) return Task.completed(reply);
+            if (reply.hasFailed(Failure.Kind.UNSUPPORTED)) return Task.failed(asked + " is older than Kafka 2.1");
+            turnAwayFrom(asked);
+            return attempts > 1 ? metadata(call, attempts - 1) : Task.completed(reply);
+        });
     }
 
-    private Promise<Reply<SourceMetadata>> accept(HostPort asked, MetadataResponseData response) {
+    private Task<SourceMetadata> accept(HostPort asked, MetadataResponseData response) {
         var metadata = SourceMetadata.of(response);
-        if (!metadata.clusterId().matches("[!-~]{1,100}")) return Replies.failed(asked + " names no valid cluster id");
+        if (!metadata.clusterId().matches("[!-~]{1,100}")) return Task.failed(asked + " names no valid cluster id");
         if (!clusterId.isEmpty() && !clusterId.equals(metadata.clusterId()))
-            return Replies.failed(
+            return Task.failed(
                     "%s belongs to cluster %s, not to the source %s; if it was restored from the source, `millrace link resume` goes on with it"
                             .formatted(asked, metadata.clusterId(), clusterId));
         if (response.brokers().isEmpty() || response.brokers().size() > MAX_BROKERS)
-            return Replies.failed(
+            return Task.failed(
                     "%s names %d brokers".formatted(asked, response.brokers().size()));
         controller = response.controllerId();
         brokers.clear();
         for (var broker : response.brokers()) brokers.put(broker.nodeId(), new HostPort(broker.host(), broker.port()));
         var known = new HashSet<>(addresses());
         closeIf(channel -> !known.contains(channel.broker()));
-        return Replies.answered(metadata);
+        return Task.of(metadata);
     }
 
     /// The last metadata seems to be outdated: ask another broker next.
@@ -123,37 +127,44 @@ public final class SourceCluster implements Brokers {
                 .toList();
     }
 
-    public <R extends ApiMessage> Promise<Reply<R>> sendToAny(Call<R> call) {
+    public <R extends ApiMessage> Task<R> sendToAny(Call<R> call) {
         return send(new Channel(contact, CONTROL_CHANNEL), call, TIMEOUT);
     }
 
     /// In a cluster with ZooKeeper, only the controller creates topics.
-    public <R extends ApiMessage> Promise<Reply<R>> sendToController(Call<R> call) {
-        return Replies.then(
-                metadata(List.of()), _ -> brokers.containsKey(controller) ? send(controller, call) : sendToAny(call));
+    public <R extends ApiMessage> Task<R> sendToController(Call<R> call) {
+        return metadata(List.of())
+                .then(_ -> brokers.containsKey(controller) ? send(controller, call) : sendToAny(call));
     }
 
     @Override
-    public <R extends ApiMessage> Promise<Reply<R>> send(int node, Call<R> call) {
+    public <R extends ApiMessage> Task<R> send(int node, Call<R> call) {
         return send(node, CONTROL_CHANNEL, call, TIMEOUT);
     }
 
     /// @param channel a positive number: requests on different channels do not wait for each other
-    public <R extends ApiMessage> Promise<Reply<R>> send(int node, int channel, Call<R> call, Duration timeout) {
+    public <R extends ApiMessage> Task<R> send(int node, int channel, Call<R> call, Duration timeout) {
         var broker = brokers.get(node);
         if (broker == null)
-            return Replies.failed(
+            return Task.failed(
                     node < 0
                             ? "a partition has no leader at the source"
                             : "broker " + node + " of the source is not available");
         return send(new Channel(broker, channel), call, timeout);
     }
 
-    private <R extends ApiMessage> Promise<Reply<R>> send(Channel channel, Call<R> call, Duration timeout) {
-        if (isClosed) return Replies.failed("the link has changed, or the source has taken too long");
+    private <R extends ApiMessage> Task<R> send(Channel channel, Call<R> call, Duration timeout) {
+        if (isClosed) return Task.failed("the link has changed, or the source has taken too long");
         return connections
                 .computeIfAbsent(channel, _ -> factory.open(channel.broker(), loop))
-                .send(call, timeout);
+                .send(call, timeout)
+                .guarded(SourceCluster::onUnusableAnswer);
+    }
+
+    /// An answer of a broker can be anything. So an exception fails only its chain, and the link tries again.
+    static Failure onUnusableAnswer(RuntimeException e) {
+        LOG.warn("a link cannot use the answer of a broker", e);
+        return new Failure(Failure.Kind.UNAVAILABLE, "the answer of a broker cannot be used: " + e);
     }
 
     @Override
@@ -162,18 +173,17 @@ public final class SourceCluster implements Brokers {
     }
 
     @Override
-    public Promise<Reply<Integer>> coordinatorOf(String group) {
+    public Task<Integer> coordinatorOf(String group) {
         var call = new Call<>(
                 ApiKeys.FIND_COORDINATOR,
                 1,
                 3,
                 _ -> new FindCoordinatorRequestData().setKey(group),
                 FindCoordinatorResponseData.class);
-        return Replies.then(
-                sendToAny(call),
-                response -> response.errorCode() == 0
-                        ? Replies.answered(response.nodeId())
-                        : Replies.failed("the source names no coordinator of group %s: %s"
+        return sendToAny(call)
+                .then(response -> response.errorCode() == 0
+                        ? Task.of(response.nodeId())
+                        : Task.failed("the source names no coordinator of group %s: %s"
                                 .formatted(group, Errors.forCode(response.errorCode()))));
     }
 

@@ -2,10 +2,10 @@ package io.millrace.link.cluster;
 
 import io.millrace.config.HostPort;
 import io.millrace.link.connection.LinkSecrets;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceConnector;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.net.Loop;
 import java.util.Arrays;
@@ -15,24 +15,21 @@ import java.util.function.Function;
 public record Sources(SourceConnector connector, LinkSecrets secrets) {
 
     /// Fails if the credentials of the link cannot be used. Nothing is sent yet.
-    public Reply<SourceCluster> open(Link link, Loop loop) {
-        return switch (configOf(link)) {
-            case Reply.Failed<SourceConfig> failure -> failure.cast();
-            case Reply.Answered<SourceConfig> config ->
-                open(link.spec().from(), link.source().clusterId(), config.value(), loop);
-        };
+    public Result<SourceCluster> open(Link link, Loop loop) {
+        return configOf(link)
+                .flatMap(config -> open(link.spec().from(), link.source().clusterId(), config, loop));
     }
 
     /// Fails if an address or a setting is invalid.
     ///
     /// @param clusterId empty for any cluster
-    public Reply<SourceCluster> open(String from, String clusterId, SourceConfig config, Loop loop) {
+    public Result<SourceCluster> open(String from, String clusterId, SourceConfig config, Loop loop) {
         try {
             var bootstrap =
                     Arrays.stream(from.split(",", -1)).map(Sources::address).toList();
-            return Reply.of(new SourceCluster(bootstrap, clusterId, connector.factory(config), loop));
+            return Result.of(new SourceCluster(bootstrap, clusterId, connector.factory(config), loop));
         } catch (IllegalArgumentException e) {
-            return Reply.failed(String.valueOf(e.getMessage()));
+            return Result.failed(String.valueOf(e.getMessage()));
         }
     }
 
@@ -49,19 +46,19 @@ public record Sources(SourceConnector connector, LinkSecrets secrets) {
         throw new IllegalArgumentException(advice);
     }
 
-    public Reply<SourceConfig> configOf(Link link) {
+    public Result<SourceConfig> configOf(Link link) {
         return secrets.open(link.source().sealedConfig(), link.id())
-                .map(Reply::of)
-                .orElseGet(() -> Reply.failed(
+                .map(Result::of)
+                .orElseGet(() -> Result.failed(
                         "the credentials were encrypted with another cluster key: type `millrace link alter %s --source-config FILE`"
                                 .formatted(link.name())));
     }
 
     /// Does some work with a source that was opened for it, and closes the source afterwards.
-    public static <T> Promise<Reply<T>> use(
-            Reply<SourceCluster> opened, Function<SourceCluster, Promise<Reply<T>>> work) {
-        var outcome = Replies.then(Promise.completed(opened), work);
-        if (opened instanceof Reply.Answered<SourceCluster> source)
+    public static <T> Task<T> use(Result<SourceCluster> opened, Function<SourceCluster, Task<T>> work) {
+        var outcome =
+                Task.completed(opened).guarded(SourceCluster::onUnusableAnswer).then(work);
+        if (opened instanceof Result.Success<SourceCluster> source)
             outcome.thenAccept(_ -> source.value().close());
         return outcome;
     }

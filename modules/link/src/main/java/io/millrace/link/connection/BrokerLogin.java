@@ -1,5 +1,6 @@
 package io.millrace.link.connection;
 
+import io.millrace.model.Result;
 import io.millrace.net.Loop;
 import io.millrace.wire.BuildInfo;
 import java.util.concurrent.TimeUnit;
@@ -119,14 +120,14 @@ final class BrokerLogin {
     private <R extends ApiMessage> void ask(BrokerVersions versions, Call<R> call, Consumer<R> onResponse) {
         socket.setAdvice(CHECK_CREDENTIALS);
         switch (versions.choose(call)) {
-            case Reply.Answered<Short>(var version) ->
+            case Result.Success<Short>(var version) ->
                 socket.send(
                         call.api(),
                         version,
                         call.request().apply(version),
                         response -> onResponse.accept(call.responseType().cast(response)));
-            case Reply.Failed<Short> failure ->
-                socket.fail("allows no login: " + failure.reason(), "check security.protocol");
+            case Result.Failed<Short> failure ->
+                socket.fail("allows no login: " + failure.problem(), "check security.protocol");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.link.connection;
 
 import io.millrace.model.Clock;
+import io.millrace.model.Result;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ final class CachedCredential<T> {
     private final Clock clock;
 
     /// Guarded by `this`, like the times.
-    private @Nullable Reply<T> current;
+    private @Nullable Result<T> current;
 
     private long renewalNs;
     private long expiryNs;
@@ -40,23 +41,23 @@ final class CachedCredential<T> {
     synchronized T get(Issuer<T> issuer) throws IOException {
         if (current == null || clock.monotonicNs() - renewalNs >= 0) current = renew(issuer);
         return switch (current) {
-            case Reply.Answered<T> credential -> credential.value();
-            case Reply.Failed<T> failure -> throw new IOException(failure.reason());
+            case Result.Success<T> credential -> credential.value();
+            case Result.Failed<T> failure -> throw new IOException(failure.problem());
         };
     }
 
-    private Reply<T> renew(Issuer<T> issuer) {
+    private Result<T> renew(Issuer<T> issuer) {
         try {
             var issued = issuer.issue();
             long lifetimeNs =
                     TimeUnit.SECONDS.toNanos(Math.clamp(issued.lifetimeSeconds(), 0, MAX_LIFETIME.toSeconds()));
             expiryNs = clock.monotonicNs() + lifetimeNs;
             renewalNs = clock.monotonicNs() + Math.clamp(lifetimeNs / 2, RETRY_DELAY.toNanos(), MAX_REUSE.toNanos());
-            return Reply.of(issued.value());
+            return Result.of(issued.value());
         } catch (IOException e) {
             renewalNs = clock.monotonicNs() + RETRY_DELAY.toNanos();
-            if (current instanceof Reply.Answered<T> earlier && expiryNs - renewalNs > 0) return earlier;
-            return Reply.failed(String.valueOf(e.getMessage()));
+            if (current instanceof Result.Success<T> earlier && expiryNs - renewalNs > 0) return earlier;
+            return Result.failed(String.valueOf(e.getMessage()));
         }
     }
 }

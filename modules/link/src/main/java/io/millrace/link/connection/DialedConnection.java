@@ -1,7 +1,9 @@
 package io.millrace.link.connection;
 
 import io.millrace.config.HostPort;
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,12 +50,15 @@ final class DialedConnection implements SourceConnection {
     }
 
     @Override
-    public <R extends ApiMessage> Promise<Reply<R>> send(Call<R> call, Duration timeout) {
+    public <R extends ApiMessage> Task<R> send(Call<R> call, Duration timeout) {
         var pending = new PendingCall<>(call);
         if (isClosed) {
-            failLater(pending, closedReason(), false);
+            failLater(pending, closedReason(), Failure.Kind.UNAVAILABLE);
         } else if (waiting.size() >= MAX_WAITING) {
-            failLater(pending, "%d requests wait for %s already".formatted(MAX_WAITING, broker), false);
+            failLater(
+                    pending,
+                    "%d requests wait for %s already".formatted(MAX_WAITING, broker),
+                    Failure.Kind.UNAVAILABLE);
         } else {
             // At the end of the iteration: the response may have arrived while the loop was busy.
             pending.deadline =
@@ -62,7 +67,7 @@ final class DialedConnection implements SourceConnection {
             if (socket == null) connect();
             else sendWaiting();
         }
-        return pending.promise;
+        return pending.task;
     }
 
     @Override
@@ -101,8 +106,8 @@ final class DialedConnection implements SourceConnection {
             }
             var pending = waiting.element();
             switch (session.versions().choose(pending.call)) {
-                case Reply.Answered<Short>(var version) -> transmit(pending, version, socket);
-                case Reply.Failed<Short> failure -> failLater(pending, failure.reason(), true);
+                case Result.Success<Short>(var version) -> transmit(pending, version, socket);
+                case Result.Failed<Short> failure -> failLater(pending, failure.problem(), Failure.Kind.UNSUPPORTED);
             }
             waiting.remove(); // only now, so that its deadline still finds a call that throws
         }
@@ -123,7 +128,7 @@ final class DialedConnection implements SourceConnection {
             failLater(
                     pending,
                     "the source is too old for this %s request: %s".formatted(pending.call.api().name, e.getMessage()),
-                    true);
+                    Failure.Kind.UNSUPPORTED);
         }
     }
 
@@ -151,13 +156,13 @@ final class DialedConnection implements SourceConnection {
     private void completeFailed() {
         try {
             for (var next = failed.poll(); next != null; next = failed.poll())
-                next.pending().fail(next.reason(), false);
+                next.pending().fail(next.reason(), Failure.Kind.UNAVAILABLE);
         } finally {
             if (!failed.isEmpty()) loop.schedule(0, this::completeFailed); // a callback has thrown
         }
     }
 
-    private void failLater(PendingCall<?> pending, String reason, boolean isUnsupported) {
-        loop.schedule(0, () -> pending.fail(reason, isUnsupported));
+    private void failLater(PendingCall<?> pending, String reason, Failure.Kind kind) {
+        loop.schedule(0, () -> pending.fail(reason, kind));
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.link.connection;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingCall<R extends ApiMessage> {
 
     final Call<R> call;
-    final Promise<Reply<R>> promise = new Promise<>();
+    final Task<R> task = new Task<>();
     Loop.@Nullable Timer deadline;
 
     /// The size of the request, once it is sent.
@@ -20,15 +22,15 @@ final class PendingCall<R extends ApiMessage> {
     }
 
     void answer(ApiMessage response) {
-        complete(Reply.of(call.responseType().cast(response)));
+        complete(Result.of(call.responseType().cast(response)));
     }
 
-    void fail(String reason, boolean isUnsupported) {
-        complete(new Reply.Failed<>(reason, isUnsupported));
+    void fail(String reason, Failure.Kind kind) {
+        complete(Result.failed(kind, reason));
     }
 
-    private void complete(Reply<R> reply) {
+    private void complete(Result<R> reply) {
         if (deadline != null) deadline.cancel();
-        promise.complete(reply);
+        task.complete(reply);
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.link.connection;
 
 import io.millrace.config.HostPort;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -21,7 +21,7 @@ public interface SourceConnection {
     ///
     /// The records of a Fetch response are views of the receive buffer, which are valid only while the callbacks
     /// of the promise run. Other responses may be kept.
-    <R extends ApiMessage> Promise<Reply<R>> send(Call<R> call, Duration timeout);
+    <R extends ApiMessage> Task<R> send(Call<R> call, Duration timeout);
 
     /// Fails the pending requests and all later requests.
     void close();

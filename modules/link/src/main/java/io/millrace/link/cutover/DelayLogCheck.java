@@ -3,15 +3,13 @@ package io.millrace.link.cutover;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.mirror.DelayLogReplay;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,16 +39,16 @@ final class DelayLogCheck {
     }
 
     /// Fails while something is missing.
-    Promise<Reply<Boolean>> run(List<MirroredTopic> mirrors) {
+    Task<Boolean> run(List<MirroredTopic> mirrors) {
         var targets = mirrors.stream()
                 .filter(mirror -> mirror.hasDelays(cluster.image()))
                 .flatMap(mirror -> mirror.partitions().stream()
                         .map(id -> new PartitionId(mirror.origin().topicId(), id.index())))
                 .toList();
-        if (targets.isEmpty()) return Replies.answered(true);
-        return Replies.then(sourceEnds == null ? findSourceEnds() : Replies.answered(sourceEnds), ends -> {
+        if (targets.isEmpty()) return Task.of(true);
+        return (sourceEnds == null ? findSourceEnds() : Task.of(sourceEnds)).then(ends -> {
             sourceEnds = ends;
-            if (ends.isEmpty()) return Replies.answered(true);
+            if (ends.isEmpty()) return Task.of(true);
             var copy = MirroredTopic.delayLogOf(cluster.image(), link.id()).orElse(null);
             if (copy == null) return notCopied();
             var byLog = targets.stream()
@@ -58,38 +56,35 @@ final class DelayLogCheck {
                             target -> DelayLogReplay.logOf(copy.topic(), target),
                             LinkedHashMap::new,
                             Collectors.toList()));
-            return Replies.map(
-                    Replies.each(byLog.entrySet(), entry -> check(entry.getKey(), entry.getValue(), ends)), _ -> true);
+            return Task.collect(byLog.entrySet(), entry -> check(entry.getKey(), entry.getValue(), ends))
+                    .map(_ -> true);
         });
     }
 
     /// Empty if no record was ever delayed.
-    private Promise<Reply<Map<TopicPartition, Long>>> findSourceEnds() {
-        return Replies.then(source.metadata(List.of(TopicNameRules.DELAYED_RECORDS)), metadata -> {
+    private Task<Map<TopicPartition, Long>> findSourceEnds() {
+        return source.metadata(List.of(TopicNameRules.DELAYED_RECORDS)).then(metadata -> {
             var log = metadata.topics().get(TopicNameRules.DELAYED_RECORDS);
-            if (log == null || log.code() == Errors.UNKNOWN_TOPIC_OR_PARTITION) return Replies.answered(Map.of());
+            if (log == null || log.code() == Errors.UNKNOWN_TOPIC_OR_PARTITION) return Task.of(Map.of());
             if (log.code() != Errors.NONE)
-                return Replies.failed("the source answers %s for %s".formatted(log.code(), log.name()));
+                return Task.failed("the source answers %s for %s".formatted(log.code(), log.name()));
             return PartitionRequests.offsets(source, log.partitions(), PartitionRequests.LATEST);
         });
     }
 
     /// The log learns the outcome of a transaction after the topic does.
-    private Promise<Reply<Boolean>> check(
-            PartitionAddress log, List<PartitionId> targets, Map<TopicPartition, Long> ends) {
+    private Task<Boolean> check(PartitionAddress log, List<PartitionId> targets, Map<TopicPartition, Long> ends) {
         long needed = ends.getOrDefault(new TopicPartition(TopicNameRules.DELAYED_RECORDS, log.index()), 0L);
-        return Replies.then(
-                PartitionRequests.offset(cluster, log, PartitionRequests.LATEST),
-                end -> end < needed
+        return PartitionRequests.offset(cluster, log, PartitionRequests.LATEST)
+                .then(end -> end < needed
                         ? notCopied()
-                        : Replies.then(
-                                DelayLogReplay.of(cluster, log),
-                                replay -> targets.stream().anyMatch(replay::hasOpenTransaction)
+                        : DelayLogReplay.of(cluster, log)
+                                .then(replay -> targets.stream().anyMatch(replay::hasOpenTransaction)
                                         ? notCopied()
-                                        : Replies.answered(true)));
+                                        : Task.of(true)));
     }
 
-    private static Promise<Reply<Boolean>> notCopied() {
-        return Replies.failed("the delayed records are not all copied yet");
+    private static Task<Boolean> notCopied() {
+        return Task.failed("the delayed records are not all copied yet");
     }
 }

@@ -1,9 +1,7 @@
 package io.millrace.link.cutover;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.link.sync.LinkSync;
 import io.millrace.link.sync.SourceSnapshot;
@@ -12,7 +10,7 @@ import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import java.util.HashMap;
 import java.util.List;
@@ -64,11 +62,11 @@ public final class Promotion {
     }
 
     /// Tries to take the mirrors to their next state. A failure says what they wait for.
-    public Promise<Reply<ControllerResponse>> step() {
-        return Replies.then(sync.copyTopics(link), snapshot -> {
+    public Task<ControllerResponse> step() {
+        return sync.copyTopics(link).then(snapshot -> {
             var mirrors = MirroredTopic.of(cluster.image(), link.id(), MirrorState::isPromoting);
-            if (mirrors.isEmpty() || !isCurrent()) return Replies.failed("the promotion has ended");
-            return cluster.replicasOf(MirroredTopic.ids(mirrors)).flatMap(replicas -> {
+            if (mirrors.isEmpty() || !isCurrent()) return Task.failed("the promotion has ended");
+            return cluster.replicasOf(MirroredTopic.ids(mirrors)).then(replicas -> {
                 var leaders = replicas.leaders();
                 var stop = firstObstacle(mirrors, id -> stopOf(id, leaders.get(id)));
                 if (!stop.isEmpty()) return rollBack(stop);
@@ -78,7 +76,7 @@ public final class Promotion {
                         .orElse(null);
                 if (missing != null)
                     return missing.remedy().isEmpty()
-                            ? Replies.failed(missing.reason())
+                            ? Task.failed(missing.reason())
                             : rollBack(missing.reason() + ": " + missing.remedy());
                 return mirrors.getFirst().state() == MirrorState.CATCHING_UP
                         ? hold(mirrors, leaders, snapshot)
@@ -87,7 +85,7 @@ public final class Promotion {
         });
     }
 
-    public Promise<Reply<ControllerResponse>> rollBack(String reason) {
+    public Task<ControllerResponse> rollBack(String reason) {
         var advice = hasFenced
                 ? "; the source takes writes again when the link reaches it, or after `millrace link unfence` there"
                 : "";
@@ -109,7 +107,7 @@ public final class Promotion {
         return trouble != null && !trouble.remedy().isEmpty() ? "has stopped: " + trouble.reason() : "";
     }
 
-    private Promise<Reply<ControllerResponse>> hold(
+    private Task<ControllerResponse> hold(
             List<MirroredTopic> mirrors, Map<PartitionId, ReplicaReport> leaders, SourceSnapshot snapshot) {
         leaders.forEach((id, leader) -> firstEnds.putIfAbsent(id, leader.committedEnd()));
         var obstacle = firstObstacle(mirrors, leaders, leader -> {
@@ -117,28 +115,25 @@ public final class Promotion {
             if (lag != null && lag.ms() > MAX_LAG_MS) return "is %d records behind".formatted(lag.records());
             return leader.stableEnd() < firstEnds.getOrDefault(leader.partition(), 0L) ? openTransaction(leader) : "";
         });
-        if (!obstacle.isEmpty()) return Replies.failed(obstacle);
+        if (!obstacle.isEmpty()) return Task.failed(obstacle);
         // so that coordinators are running and rights are missed before any write is held
-        return Replies.then(sync.copyOffsets(link, snapshot), _ -> advance(mirrors, MirrorState.HOLDING));
+        return sync.copyOffsets(link, snapshot).then(_ -> advance(mirrors, MirrorState.HOLDING));
     }
 
     /// The leaders have reported with metadata in which they hold writes, so they forward nothing more.
-    private Promise<Reply<ControllerResponse>> complete(
+    private Task<ControllerResponse> complete(
             List<MirroredTopic> mirrors, Map<PartitionId, ReplicaReport> leaders, SourceSnapshot snapshot) {
         var ends = new SourceEnds(cluster, source, link, snapshot, mirrors);
         hasFenced |= ends.isAnyFenced();
-        return Replies.then(ends.fenceAndFind(), before -> {
+        return ends.fenceAndFind().then(before -> {
             var busy = noteEnds(mirrors, before, ends.areAllFenced());
             var obstacle = busy.isEmpty() ? firstObstacle(mirrors, leaders, leader -> shortfall(leader, before)) : busy;
-            if (!obstacle.isEmpty()) return Replies.failed(obstacle);
-            var copied = Replies.then(delayLog.run(mirrors), _ -> sync.copyLastOffsets(link, mirrors, snapshot));
-            return Replies.then(
-                    copied,
-                    _ -> Replies.then(
-                            ends.fenceAndFind(),
-                            after -> before.equals(after)
-                                    ? advance(mirrors, MirrorState.PROMOTED)
-                                    : Replies.failed(noteEnds(mirrors, after, false))));
+            if (!obstacle.isEmpty()) return Task.failed(obstacle);
+            var copied = delayLog.run(mirrors).then(_ -> sync.copyLastOffsets(link, mirrors, snapshot));
+            return copied.then(_ -> ends.fenceAndFind()
+                    .then(after -> before.equals(after)
+                            ? advance(mirrors, MirrorState.PROMOTED)
+                            : Task.failed(noteEnds(mirrors, after, false))));
         });
     }
 
@@ -172,7 +167,7 @@ public final class Promotion {
         return "has an open transaction from offset " + leader.stableEnd();
     }
 
-    private Promise<Reply<ControllerResponse>> advance(List<MirroredTopic> mirrors, MirrorState state) {
+    private Task<ControllerResponse> advance(List<MirroredTopic> mirrors, MirrorState state) {
         int partitions = mirrors.stream()
                 .mapToInt(mirror -> mirror.topic().partitions().size())
                 .sum();

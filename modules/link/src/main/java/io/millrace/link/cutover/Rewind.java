@@ -3,9 +3,7 @@ package io.millrace.link.cutover;
 import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.link.sync.OffsetLimits;
@@ -21,7 +19,7 @@ import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.link.MirrorState;
@@ -50,10 +48,10 @@ public final class Rewind {
     }
 
     /// Tries to take each mirror to its next state. A failure says what the first mirror waits for.
-    public Promise<Reply<List<ControllerResponse>>> step() {
+    public Task<List<ControllerResponse>> step() {
         var image = cluster.image();
         var mirrors = MirroredTopic.of(image, link.id(), MirrorState::isRewinding);
-        return cluster.replicasOf(MirroredTopic.ids(mirrors)).flatMap(replicas -> {
+        return cluster.replicasOf(MirroredTopic.ids(mirrors)).then(replicas -> {
             var byTopic = replicas.all().stream()
                     .collect(
                             Collectors.groupingBy(replica -> replica.partition().topicId()));
@@ -61,14 +59,12 @@ public final class Rewind {
                     .filter(mirror -> mirror.state() == MirrorState.TRUNCATING)
                     .toList();
             var offsets = handOverOffsets(image, truncating);
-            return Replies.each(mirrors, mirror -> {
+            return Task.collect(mirrors, mirror -> {
                 var ofMirror = new LinkReport.Replicas(byTopic.getOrDefault(mirror.id(), List.of()));
                 return switch (mirror.state()) {
                     case REVERSING -> save(mirror, ofMirror, image.links());
                     case TRUNCATING ->
-                        Replies.then(
-                                Replies.then(offsets, _ -> purgeDelayed(mirror)),
-                                _ -> removeRecords(mirror, ofMirror.all()));
+                        offsets.then(_ -> purgeDelayed(mirror)).then(_ -> removeRecords(mirror, ofMirror.all()));
                     default -> removeRecords(mirror, ofMirror.all());
                 };
             });
@@ -76,7 +72,7 @@ public final class Rewind {
     }
 
     /// The open transactions of a diverged mirror belong to its source, and would never end here.
-    private Promise<Reply<ControllerResponse>> save(MirroredTopic mirror, LinkReport.Replicas replicas, Links links) {
+    private Task<ControllerResponse> save(MirroredTopic mirror, LinkReport.Replicas replicas, Links links) {
         var leaders = replicas.leaders();
         boolean hasOwnRecords = false;
         for (var id : mirror.partitions()) {
@@ -84,9 +80,9 @@ public final class Rewind {
             if (stored.fork() == null) continue;
             var leader = leaders.get(id);
             if (leader == null || !leader.isSettled())
-                return Replies.failed("%s-%d waits for its replicas".formatted(mirror.name(), id.index()));
+                return Task.failed("%s-%d waits for its replicas".formatted(mirror.name(), id.index()));
             if (leader.hasOpenTransaction() && stored.stop() == null)
-                return Replies.failed("%s-%d waits for the end of the transaction from offset %d"
+                return Task.failed("%s-%d waits for the end of the transaction from offset %d"
                         .formatted(mirror.name(), id.index(), leader.stableEnd()));
             hasOwnRecords |= leader.committedEnd() > stored.fork().offset()
                     || (stored.fork().delayedEnd() != Fork.ALL_DELAYED && mirror.hasDelays(cluster.image()));
@@ -98,9 +94,9 @@ public final class Rewind {
     }
 
     /// The new source has the records that wait here, or they are saved.
-    private Promise<Reply<Boolean>> purgeDelayed(MirroredTopic mirror) {
+    private Task<Boolean> purgeDelayed(MirroredTopic mirror) {
         if (!mirror.hasDelays(cluster.image()) || !cluster.image().links().isReadOnly(mirror.id()))
-            return Replies.answered(true);
+            return Task.of(true);
         var purge = new DelayedRecordsField.Question(
                 mirror.name(), mirror.id(), DelayedRecordsField.ALL_LOGS, new DelayedQuery.Purge());
         var call = new Call<>(
@@ -109,17 +105,16 @@ public final class Rewind {
                 purge.version(),
                 _ -> DelayedRecordsField.request(purge),
                 ApiMessage.class);
-        return Replies.then(
-                cluster.send(cluster.nodeId(), call),
-                response -> DelayedRecordsField.answer(response) instanceof DelayedAnswer.Failed failed
-                        ? Replies.failed(failed.reason())
-                        : Replies.answered(true));
+        return cluster.send(cluster.nodeId(), call)
+                .then(response -> DelayedRecordsField.answer(response) instanceof DelayedAnswer.Failed failed
+                        ? Task.failed(failed.reason())
+                        : Task.of(true));
     }
 
     /// The next step of a truncation, or of a new copy where that is impossible. Nothing is removed while a
     /// replica is
     /// missing, so until then a failover finds the topic whole.
-    private Promise<Reply<ControllerResponse>> removeRecords(MirroredTopic mirror, List<ReplicaReport> replicas) {
+    private Task<ControllerResponse> removeRecords(MirroredTopic mirror, List<ReplicaReport> replicas) {
         int sourcePartitions = snapshot == null
                 ? 0
                 : snapshot.metadata()
@@ -134,7 +129,7 @@ public final class Rewind {
             return copyAnew(mirror, sourcePartitions);
         boolean isTruncating = mirror.state() == MirrorState.TRUNCATING;
         if (!isTruncating && sourcePartitions == 0 && mayHaveOwnPartitions(mirror))
-            return Replies.failed(mirror.name() + " may have more partitions than its source, and waits for it");
+            return Task.failed(mirror.name() + " may have more partitions than its source, and waits for it");
         var ready = replicas.stream()
                 .filter(replica -> !isTruncating || replica.truncation() == ReplicaReport.Truncation.NONE)
                 .collect(Collectors.groupingBy(
@@ -142,7 +137,7 @@ public final class Rewind {
         for (var id : mirror.partitions())
             for (int node : mirror.topic().partitions().get(id.index()).replicas())
                 if (!ready.getOrDefault(id, Set.of()).contains(node))
-                    return Replies.failed("%s-%d waits until node %d has truncated it; if that node is lost, remove it"
+                    return Task.failed("%s-%d waits until node %d has truncated it; if that node is lost, remove it"
                             .formatted(mirror.name(), id.index(), node));
         return advance(mirror, isTruncating ? MirrorState.COPYING : MirrorState.TRUNCATING, 0);
     }
@@ -151,12 +146,12 @@ public final class Rewind {
     /// an upload has made impossible at the last moment.
     ///
     /// @param sourcePartitions 0 while the source does not answer
-    private Promise<Reply<ControllerResponse>> copyAnew(MirroredTopic mirror, int sourcePartitions) {
+    private Task<ControllerResponse> copyAnew(MirroredTopic mirror, int sourcePartitions) {
         if (mirror.state() != MirrorState.ARCHIVING)
             return advance(
                     mirror, MirrorState.ARCHIVING, mirror.topic().partitions().size());
         if (sourcePartitions == 0)
-            return Replies.failed(mirror.name() + " has to be copied anew, and waits for its source");
+            return Task.failed(mirror.name() + " has to be copied anew, and waits for its source");
         return advance(mirror, MirrorState.COPYING, sourcePartitions);
     }
 
@@ -168,39 +163,36 @@ public final class Rewind {
     }
 
     /// Moves the offsets of local groups back to the forks, and lets the offsets of the source replace them.
-    private Promise<Reply<List<Boolean>>> handOverOffsets(ClusterImage image, List<MirroredTopic> mirrors) {
+    private Task<List<Boolean>> handOverOffsets(ClusterImage image, List<MirroredTopic> mirrors) {
         var coordinators = image.topic(TopicNameRules.CONSUMER_OFFSETS)
                 .map(Topic::partitions)
                 .orElse(List.of());
-        if (mirrors.isEmpty() || coordinators.isEmpty()) return Replies.answered(List.of());
+        if (mirrors.isEmpty() || coordinators.isEmpty()) return Task.of(List.of());
         if (!coordinators.stream().allMatch(PartitionState::hasLeader))
-            return Replies.failed("some groups have no coordinator");
+            return Task.failed("some groups have no coordinator");
         var limits = OffsetLimits.atForks(image, mirrors);
-        return Replies.then(
-                GroupRequests.list(cluster),
-                groups -> Replies.each(
+        return GroupRequests.list(cluster)
+                .then(groups -> Task.collect(
                         groups,
-                        group -> Replies.then(
-                                GroupRequests.offsets(cluster, group, limits::covers, !group.isShareGroup()),
-                                offsets -> {
+                        group -> GroupRequests.offsets(cluster, group, limits::covers, !group.isShareGroup())
+                                .then(offsets -> {
                                     if (!group.isShareGroup())
                                         return OffsetWriter.commit(
                                                 cluster,
                                                 group.name(),
                                                 limits.translate(offsets),
                                                 CommittedOffset.HANDED_TO_LINK);
-                                    return Replies.then(
-                                            OffsetWriter.setStartOffsets(
-                                                    cluster, group.name(), limits.translate(offsets)),
-                                            isWritten -> isWritten
-                                                    ? Replies.answered(true)
-                                                    : Replies.failed("share group " + group.name()
+                                    return OffsetWriter.setStartOffsets(
+                                                    cluster, group.name(), limits.translate(offsets))
+                                            .then(isWritten -> isWritten
+                                                    ? Task.of(true)
+                                                    : Task.failed("share group " + group.name()
                                                             + " has members here: stop them"));
                                 })));
     }
 
     /// @param partitions of the topic that the step creates; 0 for none
-    private Promise<Reply<ControllerResponse>> advance(MirroredTopic mirror, MirrorState next, int partitions) {
+    private Task<ControllerResponse> advance(MirroredTopic mirror, MirrorState next, int partitions) {
         var creation = partitions == 0
                 ? null
                 : new LinkCommand.Creation(cluster.newId(), partitions, cluster.creationDefaults());

@@ -4,9 +4,7 @@ import io.millrace.link.cluster.LinkQueries;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.sync.SourceSnapshot;
@@ -14,7 +12,7 @@ import io.millrace.metadata.image.Export;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,16 +25,16 @@ record SourceEnds(
         LocalCluster cluster, SourceCluster source, Link link, SourceSnapshot snapshot, List<MirroredTopic> mirrors) {
 
     /// Fences a source that can be fenced. Then it fails until the ends are final.
-    Promise<Reply<Map<PartitionId, Long>>> fenceAndFind() {
+    Task<Map<PartitionId, Long>> fenceAndFind() {
         for (var mirror : mirrors)
             if (snapshot.metadata()
                     .find(mirror.origin())
                     .filter(topic -> topic.partitions().size()
                             == mirror.topic().partitions().size())
                     .isEmpty()) return otherPartitions(mirror);
-        return Replies.then(
-                only(true).fence(),
-                ends -> Replies.map(only(false).find(), others -> {
+        return only(true)
+                .fence()
+                .then(ends -> only(false).find().map(others -> {
                     ends.putAll(others);
                     return ends;
                 }));
@@ -68,49 +66,47 @@ record SourceEnds(
                         .toList());
     }
 
-    private Promise<Reply<Map<PartitionId, Long>>> fence() {
-        if (mirrors.isEmpty()) return Replies.answered(new HashMap<>());
+    private Task<Map<PartitionId, Long>> fence() {
+        if (mirrors.isEmpty()) return Task.of(new HashMap<>());
         var exports = new TreeMap<Uuid, Export>();
         var holding = new Export(
                 link.id(), cluster.image().clusterId(), link.promotion().attempt(), Export.Fence.HOLDING, List.of(0L));
         for (var mirror : mirrors) exports.put(mirror.origin().topicId(), holding);
-        return Replies.then(
-                LinkQueries.ask(source::sendToAny, new LinkQuery.SetExports(exports), LinkReport.Replicas.class),
-                replicas -> {
+        return LinkQueries.ask(source::sendToAny, new LinkQuery.SetExports(exports), LinkReport.Replicas.class)
+                .then(replicas -> {
                     var leaders = replicas.leaders();
                     var ends = new HashMap<PartitionId, Long>();
                     for (var mirror : mirrors) {
                         var topic = mirror.origin().topicId();
-                        if (replicas.all().isEmpty()) return Replies.failed("the source does not confirm the fence");
+                        if (replicas.all().isEmpty()) return Task.failed("the source does not confirm the fence");
                         if (leaders.containsKey(new PartitionId(
                                 topic, mirror.topic().partitions().size()))) return otherPartitions(mirror);
                         for (var id : mirror.partitions()) {
                             var leader = leaders.get(new PartitionId(topic, id.index()));
                             if (leader == null || !leader.isSettled())
-                                return Replies.failed("the source has not committed all of %s-%d"
+                                return Task.failed("the source has not committed all of %s-%d"
                                         .formatted(mirror.origin().topic(), id.index()));
                             ends.put(id, leader.committedEnd());
                         }
                     }
-                    return Replies.answered(ends);
+                    return Task.of(ends);
                 });
     }
 
-    private static <T> Promise<Reply<T>> otherPartitions(MirroredTopic mirror) {
-        return Replies.failed(mirror.name() + " does not have the same partitions as its source");
+    private static <T> Task<T> otherPartitions(MirroredTopic mirror) {
+        return Task.failed(mirror.name() + " does not have the same partitions as its source");
     }
 
     /// The high watermarks of all partitions that the sources have.
-    Promise<Reply<Map<PartitionId, Long>>> find() {
+    Task<Map<PartitionId, Long>> find() {
         var addresses = new LinkedHashMap<PartitionId, PartitionAddress>();
         for (var mirror : mirrors)
             snapshot.metadata()
                     .find(mirror.origin())
                     .ifPresent(topic -> topic.partitions()
                             .forEach(address -> addresses.put(new PartitionId(mirror.id(), address.index()), address)));
-        return Replies.map(
-                PartitionRequests.offsets(source, List.copyOf(addresses.values()), PartitionRequests.LATEST),
-                offsets -> {
+        return PartitionRequests.offsets(source, List.copyOf(addresses.values()), PartitionRequests.LATEST)
+                .map(offsets -> {
                     var ends = new LinkedHashMap<PartitionId, Long>();
                     addresses.forEach((id, address) -> ends.put(id, offsets.getOrDefault(address.name(), -1L)));
                     return ends;

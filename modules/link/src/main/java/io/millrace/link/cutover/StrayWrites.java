@@ -1,15 +1,13 @@
 package io.millrace.link.cutover;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.Trouble;
 import java.util.HashMap;
@@ -25,13 +23,13 @@ public record StrayWrites(long records, List<Trouble> troubles) {
 
     public static final StrayWrites NONE = new StrayWrites(0, List.of());
 
-    public static Promise<Reply<StrayWrites>> find(
+    public static Task<StrayWrites> find(
             LocalCluster cluster, SourceCluster source, Link link, SourceSnapshot snapshot) {
         var links = cluster.image().links();
         var mirrors = MirroredTopic.of(cluster.image(), link.id(), MirrorState::isDetached).stream()
                 .filter(mirror -> mirror.isComplete(cluster.image()) && isWatched(mirror, snapshot))
                 .toList();
-        return Replies.map(new SourceEnds(cluster, source, link, snapshot, mirrors).find(), ends -> {
+        return new SourceEnds(cluster, source, link, snapshot, mirrors).find().map(ends -> {
             var counts = new HashMap<Uuid, Long>();
             ends.forEach((id, end) -> {
                 var fork = links.partition(id).fork();

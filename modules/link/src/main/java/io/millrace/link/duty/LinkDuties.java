@@ -2,14 +2,13 @@ package io.millrace.link.duty;
 
 import io.millrace.link.bridge.Bridges;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Node;
+import io.millrace.model.Result;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.link.Trouble;
 import java.util.ArrayList;
@@ -110,26 +109,26 @@ public final class LinkDuties {
 
     private Duty startMirrors(Link link) {
         var opened = sources.open(link, cluster.loop());
-        return opened instanceof Reply.Answered<SourceCluster> source
+        return opened instanceof Result.Success<SourceCluster> source
                 ? new MirrorDuty(cluster, source.value(), link)
                 : failed(opened);
     }
 
     private Duty startBridge(Link link) {
         var opened = sources.configOf(link);
-        return opened instanceof Reply.Answered<SourceConfig> config
+        return opened instanceof Result.Success<SourceConfig> config
                 ? new BridgeDuty(bridges().orElseThrow().start(link, config.value()))
                 : failed(opened);
     }
 
-    private static Duty failed(Reply<?> failure) {
-        return new Idle(LinkReport.Findings.of(Trouble.passing(Replies.failureOf(failure))));
+    private static Duty failed(Result<?> failure) {
+        return new Idle(LinkReport.Findings.of(Trouble.passing(failure.problem())));
     }
 
     private void onDeleted(Link link) {
         if (link.spec().isBridge()
                 && bridges().isPresent()
-                && sources.configOf(link) instanceof Reply.Answered<SourceConfig> config)
+                && sources.configOf(link) instanceof Result.Success<SourceConfig> config)
             bridges().orElseThrow().onDeleted(link, config.value());
     }
 

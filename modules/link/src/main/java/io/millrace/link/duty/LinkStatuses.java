@@ -1,8 +1,6 @@
 package io.millrace.link.duty;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.mirror.MirrorTroubles;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
@@ -63,15 +61,12 @@ public final class LinkStatuses {
             return Promise.completed(LinkReport.Findings.of(Trouble.passing("no node is active")));
         var query = new LinkQuery.OfFindings(link.id());
         var all = cluster.ask(responsible.get(), query, LinkReport.Findings.class)
-                .map(reply -> reply instanceof Reply.Answered<LinkReport.Findings> found
-                        ? found.value()
-                        : LinkReport.Findings.of(Trouble.passing(Replies.failureOf(reply))));
+                .orElse(failure -> LinkReport.Findings.of(Trouble.passing(failure.message())));
         for (int node : cluster.nodes()) {
             if (node == responsible.get() || link.spec().isBridge()) continue;
             var asked = cluster.ask(node, query, LinkReport.Findings.class);
-            all = all.flatMap(known -> asked.map(reply -> reply instanceof Reply.Answered<LinkReport.Findings> found
-                    ? known.with(found.value().troubles())
-                    : known));
+            all = all.flatMap(
+                    known -> asked.map(found -> known.with(found.troubles())).orElse(_ -> known));
         }
         return all;
     }

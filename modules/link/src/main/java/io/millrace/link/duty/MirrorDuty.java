@@ -1,9 +1,7 @@
 package io.millrace.link.duty;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.link.cutover.Promotion;
 import io.millrace.link.cutover.Rewind;
@@ -14,6 +12,8 @@ import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -85,9 +85,9 @@ final class MirrorDuty implements Duty {
         var current = promotion;
         if (current != null) return promote(current);
         long startNs = cluster.clock().monotonicNs();
-        var known = snapshot != null && --roundsUntilSnapshot > 0 ? Replies.answered(snapshot) : copyTopics();
-        return Replies.then(known, taken -> sync.copyOffsets(link, taken)).map(reply -> {
-            if (reply instanceof Reply.Failed) {
+        var known = snapshot != null && --roundsUntilSnapshot > 0 ? Task.of(snapshot) : copyTopics();
+        return known.then(taken -> sync.copyOffsets(link, taken)).result().map(reply -> {
+            if (reply instanceof Result.Failed) {
                 roundsUntilSnapshot = 0;
                 source.doubtMetadata();
                 return MIN_PAUSE;
@@ -99,16 +99,15 @@ final class MirrorDuty implements Duty {
         });
     }
 
-    private Promise<Reply<SourceSnapshot>> copyTopics() {
+    private Task<SourceSnapshot> copyTopics() {
         roundsUntilSnapshot = ROUNDS_PER_SNAPSHOT;
         var taken = sync.copyTopics(link);
         taken.thenAccept(reply ->
-                snapshot = reply instanceof Reply.Answered<SourceSnapshot> answer ? answer.value() : null);
-        return Replies.then(
-                taken,
-                found -> StrayWrites.find(cluster, source, link, found).map(reply -> {
-                    if (reply instanceof Reply.Answered<StrayWrites> answer) noteStrays(answer.value());
-                    return Reply.of(found);
+                snapshot = reply instanceof Result.Success<SourceSnapshot> answer ? answer.value() : null);
+        return taken.then(found -> StrayWrites.find(cluster, source, link, found)
+                .mapResult(reply -> {
+                    if (reply instanceof Result.Success<StrayWrites> answer) noteStrays(answer.value());
+                    return Result.of(found);
                 }));
     }
 
@@ -119,9 +118,9 @@ final class MirrorDuty implements Duty {
     }
 
     private Promise<Duration> promote(Promotion current) {
-        return current.step().map(reply -> {
-            if (!(reply instanceof Reply.Failed<?> failure)) return Duration.ZERO;
-            if (current == promotion) promotionObstacle = SourceText.excerpt(failure.reason());
+        return current.step().result().map(reply -> {
+            if (!(reply instanceof Result.Failed<?> failure)) return Duration.ZERO;
+            if (current == promotion) promotionObstacle = SourceText.excerpt(failure.problem());
             return CUTOVER_PAUSE;
         });
     }
@@ -129,13 +128,13 @@ final class MirrorDuty implements Duty {
     private Promise<Duration> localStep() {
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(cluster.clock().monotonicNs() - promotionStartNs);
         if (promotion != null && elapsedMs >= link.promotion().timeoutMs())
-            return promotion.rollBack(promotionObstacle).map(_ -> CUTOVER_PAUSE);
+            return promotion.rollBack(promotionObstacle).result().map(_ -> CUTOVER_PAUSE);
         if (!has(MirrorState::isRewinding)) {
             rewindObstacle = "";
             return Promise.completed(MIN_PAUSE.dividedBy(2));
         }
-        return new Rewind(cluster, link, snapshot).step().map(reply -> {
-            rewindObstacle = Replies.failureOf(reply);
+        return new Rewind(cluster, link, snapshot).step().result().map(reply -> {
+            rewindObstacle = reply.problem();
             return rewindObstacle.isEmpty() ? CUTOVER_PAUSE : MIN_PAUSE.dividedBy(2);
         });
     }

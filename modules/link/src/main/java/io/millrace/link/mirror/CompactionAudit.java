@@ -3,10 +3,8 @@ package io.millrace.link.mirror;
 import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.request.ConcurrencyLimiter;
@@ -80,16 +78,14 @@ final class CompactionAudit {
     }
 
     /// The harmless holes; empty if a tombstone or marker may be missing.
-    Promise<Reply<Optional<Holes>>> run() {
-        var isIntact = limits.running()
-                .submit(
-                        () -> Replies.then(Replies.repeat(this::noteHoles), _ -> hasAllCopiedRecords()),
-                        () -> Reply.<Boolean>failed("the node is stopping"));
-        return Replies.map(isIntact, intact -> intact ? Optional.of(new Holes(holes.build())) : Optional.empty());
+    Task<Optional<Holes>> run() {
+        var isIntact =
+                limits.running().submit(() -> Task.repeat(this::noteHoles).then(_ -> hasAllCopiedRecords()));
+        return isIntact.map(intact -> intact ? Optional.of(new Holes(holes.build())) : Optional.empty());
     }
 
-    private Promise<Reply<Boolean>> noteHoles() {
-        return Replies.map(readSource(), read -> {
+    private Task<Boolean> noteHoles() {
+        return readSource().map(read -> {
             sourceEnd = Math.min(sourceEnd, read.highWatermark());
             for (var batch : read.batches()) {
                 if (batch.endOffset() <= position) continue;
@@ -104,21 +100,21 @@ final class CompactionAudit {
     }
 
     /// What the source has deleted by retention is about to be deleted here, but an open transaction would stay open.
-    private Promise<Reply<Boolean>> hasAllCopiedRecords() {
-        return Replies.then(PartitionRequests.offset(source, address, PartitionRequests.EARLIEST), start -> {
-            position = Math.max(start, mirror.partition().logStartOffset());
-            if (mirror.log().openTransactions().stream().anyMatch(open -> open.txnFirstOffset() < position))
-                return Replies.answered(false);
-            return Replies.map(Replies.repeat(this::compare), _ -> position >= end);
-        });
+    private Task<Boolean> hasAllCopiedRecords() {
+        return PartitionRequests.offset(source, address, PartitionRequests.EARLIEST)
+                .then(start -> {
+                    position = Math.max(start, mirror.partition().logStartOffset());
+                    if (mirror.log().openTransactions().stream().anyMatch(open -> open.txnFirstOffset() < position))
+                        return Task.of(false);
+                    return Task.repeat(this::compare).map(_ -> position >= end);
+                });
     }
 
     /// Advances the position over records that the source still has.
-    private Promise<Reply<Boolean>> compare() {
-        if (position >= end) return Replies.answered(false);
-        return Replies.then(
-                read(mirror.cluster(), mirror.address()),
-                own -> Replies.map(readSource(), other -> {
+    private Task<Boolean> compare() {
+        if (position >= end) return Task.of(false);
+        return read(mirror.cluster(), mirror.address())
+                .then(own -> readSource().map(other -> {
                     long next = Math.min(
                             own.batches().getLast().endOffset(),
                             other.batches().getLast().endOffset());
@@ -132,22 +128,21 @@ final class CompactionAudit {
                 }));
     }
 
-    private Promise<Reply<PartitionRequests.Read>> readSource() {
-        return Replies.then(read(source, address), read -> {
+    private Task<PartitionRequests.Read> readSource() {
+        return read(source, address).then(read -> {
             long bytes =
                     read.batches().stream().mapToLong(RecordBatch::sizeBytes).sum();
-            return mirror.cluster().after(limits.pauseNs().applyAsLong(bytes)).map(_ -> Reply.of(read));
+            return mirror.cluster().after(limits.pauseNs().applyAsLong(bytes)).then(_ -> Task.of(read));
         });
     }
 
     /// Fails unless it gets beyond the position.
-    private Promise<Reply<PartitionRequests.Read>> read(Brokers brokers, PartitionAddress partition) {
-        if (!mirror.isIn(MirrorState::isCopying))
-            return Replies.failed("this node does not copy the partition any more");
-        return Replies.then(
-                PartitionRequests.read(brokers, partition, position, READ_BYTES),
-                read -> read.batches().isEmpty() || read.batches().getLast().endOffset() <= position
-                        ? Replies.failed("offset %d of %s cannot be read now".formatted(position, partition))
-                        : Replies.answered(read));
+    private Task<PartitionRequests.Read> read(Brokers brokers, PartitionAddress partition) {
+        if (!mirror.isIn(MirrorState::isCopying)) return Task.failed("this node does not copy the partition any more");
+        return PartitionRequests.read(brokers, partition, position, READ_BYTES)
+                .then(read ->
+                        read.batches().isEmpty() || read.batches().getLast().endOffset() <= position
+                                ? Task.failed("offset %d of %s cannot be read now".formatted(position, partition))
+                                : Task.of(read));
     }
 }

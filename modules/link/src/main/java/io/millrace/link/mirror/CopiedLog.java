@@ -2,11 +2,9 @@ package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.FetchedBatches;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.metadata.image.MirrorPartition.Stop;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +38,12 @@ final class CopiedLog {
     }
 
     /// Reads the last batch of a log that is all committed.
-    static Promise<Reply<CopiedLog>> open(LedMirror mirror, LagTracker lag) {
+    static Task<CopiedLog> open(LedMirror mirror, LagTracker lag) {
         var partition = mirror.partition();
         long end = partition.logEndOffset();
-        if (end <= partition.tiers().localStartOffset()) return Replies.answered(new CopiedLog(mirror, lag, null));
-        return Replies.map(
-                PartitionRequests.read(mirror.cluster(), mirror.address(), end - 1, 1),
-                read -> new CopiedLog(
+        if (end <= partition.tiers().localStartOffset()) return Task.of(new CopiedLog(mirror, lag, null));
+        return PartitionRequests.read(mirror.cluster(), mirror.address(), end - 1, 1)
+                .map(read -> new CopiedLog(
                         mirror,
                         lag,
                         read.batches().isEmpty()

@@ -1,10 +1,9 @@
 package io.millrace.link.mirror;
 
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.MirrorPartition.Fork;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.CutTransaction;
 import io.millrace.model.link.Trouble;
 import io.millrace.model.record.RecordBatch;
@@ -32,7 +31,7 @@ final class CopyEnd {
     private final LedMirror mirror;
     private final LagTracker lag;
     private final ConcurrencyLimiter replays;
-    private @Nullable Promise<Reply<Long>> handover;
+    private @Nullable Task<Long> handover;
     private @Nullable Trouble trouble;
 
     /// @param replays limits how many logs of delayed records the loop reads at a time
@@ -50,11 +49,11 @@ final class CopyEnd {
         }
         if (!mirror.log().isSettled()) return;
         if (handover == null) handover = DelayedHandover.takeOver(mirror, replays);
-        if (!handover.isDone()) return;
-        if (handover.value() instanceof Reply.Answered<Long> delayedEnd) {
+        if (!handover.result().isDone()) return;
+        if (handover.result().value() instanceof Result.Success<Long> delayedEnd) {
             finish(mirror, lag, delayedEnd.value());
         } else {
-            trouble = Trouble.passing(Replies.failureOf(handover.value()));
+            trouble = Trouble.passing(handover.result().value().problem());
             handover = null;
         }
     }

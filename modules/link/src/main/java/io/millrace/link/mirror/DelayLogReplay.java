@@ -6,12 +6,11 @@ import io.millrace.coordinator.delay.UndeliveredRecords.Undelivered;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
@@ -52,17 +51,16 @@ public final class DelayLogReplay {
     }
 
     /// The first pass, up to the high watermark.
-    public static Promise<Reply<DelayLogReplay>> of(LocalCluster cluster, PartitionAddress log) {
-        return Replies.then(PartitionRequests.range(cluster, log), offsets -> {
+    public static Task<DelayLogReplay> of(LocalCluster cluster, PartitionAddress log) {
+        return PartitionRequests.range(cluster, log).then(offsets -> {
             var replay = new DelayLogReplay(cluster, log, offsets);
             long[] expected = {offsets.first()};
-            return Replies.map(
-                    Replies.repeat(() -> replay.readNext(record -> {
+            return Task.repeat(() -> replay.readNext(record -> {
                         if (record.offset() != expected[0]) replay.restartAt(record.offset());
                         replay.schedule.apply(record, 0);
                         expected[0] = record.offset() + 1;
-                    })),
-                    _ -> replay);
+                    }))
+                    .map(_ -> replay);
         });
     }
 
@@ -77,33 +75,30 @@ public final class DelayLogReplay {
     }
 
     /// The second pass. Hands the records to `sink` in parts, and waits for it after each part.
-    Promise<Reply<Boolean>> forEach(PartitionId target, Function<List<Undelivered>, Promise<Reply<Boolean>>> sink) {
+    Task<Boolean> forEach(PartitionId target, Function<List<Undelivered>, Task<Boolean>> sink) {
         var undelivered = schedule.undelivered(target);
         position = undelivered.isEmpty() ? end : first;
-        return Replies.repeat(() -> {
+        return Task.repeat(() -> {
             var part = new ArrayList<Undelivered>();
             var read = readNext(record -> {
                 var found = undelivered.next(record.copy());
                 if (found != null) part.add(found);
             });
-            return Replies.then(
-                    read,
-                    hasMore ->
-                            part.isEmpty() ? Replies.answered(hasMore) : Replies.map(sink.apply(part), _ -> hasMore));
+            return read.then(hasMore ->
+                    part.isEmpty() ? Task.of(hasMore) : sink.apply(part).map(_ -> hasMore));
         });
     }
 
     /// Completes with whether there is more.
-    private Promise<Reply<Boolean>> readNext(Consumer<LogRecord> visitor) {
-        if (position >= end) return Replies.answered(false);
-        return Replies.then(
-                PartitionRequests.read(cluster, log, position, READ_BYTES),
-                read -> read.batches().isEmpty()
-                        ? Replies.failed("offset %d of %s cannot be read now".formatted(position, log))
+    private Task<Boolean> readNext(Consumer<LogRecord> visitor) {
+        if (position >= end) return Task.of(false);
+        return PartitionRequests.read(cluster, log, position, READ_BYTES)
+                .then(read -> read.batches().isEmpty()
+                        ? Task.failed("offset %d of %s cannot be read now".formatted(position, log))
                         : cluster.onFileThread(() -> parse(read.batches(), visitor), () -> {}));
     }
 
-    private Reply<Boolean> parse(List<RecordBatch> batches, Consumer<LogRecord> visitor) {
+    private Result<Boolean> parse(List<RecordBatch> batches, Consumer<LogRecord> visitor) {
         try {
             for (var batch : batches) {
                 if (batch.baseOffset() < end && !batch.isControl())
@@ -112,9 +107,9 @@ public final class DelayLogReplay {
                 // it may be many times as large in memory
                 if (batch.isCompressed() && batch.sizeBytes() > READ_BYTES / 16) break;
             }
-            return Reply.of(position < end);
+            return Result.of(position < end);
         } catch (RecordReader.MalformedRecords | IllegalArgumentException e) {
-            return Reply.failed(
+            return Result.failed(
                     "%s has an entry at offset %d that this release cannot read (%s); deleting that topic gives its delayed records up"
                             .formatted(log, position, e.getMessage()));
         }

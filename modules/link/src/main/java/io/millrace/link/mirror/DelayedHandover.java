@@ -1,14 +1,13 @@
 package io.millrace.link.mirror;
 
 import io.millrace.coordinator.delay.UndeliveredRecords.Undelivered;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DelayProducers;
@@ -30,32 +29,28 @@ final class DelayedHandover {
     /// offset as sequence number, so that log recognizes what the next leader stores again.
     ///
     /// @return see [Fork#delayedEnd]
-    static Promise<Reply<Long>> takeOver(LedMirror mirror, ConcurrencyLimiter replays) {
+    static Task<Long> takeOver(LedMirror mirror, ConcurrencyLimiter replays) {
         var image = mirror.cluster().image();
         var id = mirror.partition().id();
         var topic = MirroredTopic.find(image, id.topicId()).orElse(null);
-        if (topic == null) return Replies.failed("the topic is deleted");
+        if (topic == null) return Task.failed("the topic is deleted");
         boolean isPlanned = topic.state() == MirrorState.PROMOTED;
         var delayLog = MirroredTopic.delayLogOf(image, topic.mirror().link())
                 .filter(_ -> topic.hasDelays(image))
                 .orElse(null);
-        if (delayLog == null) return Replies.answered(isPlanned ? Fork.ALL_DELAYED : 0);
+        if (delayLog == null) return Task.of(isPlanned ? Fork.ALL_DELAYED : 0);
         var target = new PartitionId(topic.origin().topicId(), id.index());
         long producerId = DelayProducers.id(
                 delayLog.id().getLeastSignificantBits() + topic.origin().generation());
-        Function<List<Undelivered>, Promise<Reply<Boolean>>> sink = part -> store(
+        Function<List<Undelivered>, Task<Boolean>> sink = part -> store(
                 mirror,
                 producerId,
                 part.stream()
                         .filter(waiting -> isOwed(mirror, waiting, isPlanned))
                         .map(Undelivered::record)
                         .toList());
-        return replays.submit(
-                () -> Replies.then(
-                        DelayLogReplay.of(mirror.cluster(), DelayLogReplay.logOf(delayLog.topic(), target)),
-                        replay -> Replies.map(
-                                replay.forEach(target, sink), _ -> isPlanned ? Fork.ALL_DELAYED : replay.end())),
-                () -> Reply.failed("the node is stopping"));
+        return replays.submit(() -> DelayLogReplay.of(mirror.cluster(), DelayLogReplay.logOf(delayLog.topic(), target))
+                .then(replay -> replay.forEach(target, sink).map(_ -> isPlanned ? Fork.ALL_DELAYED : replay.end())));
     }
 
     /// Not if the mirror has its delivery. Nor if the fence has refused the rest of its batch: the producer sends
@@ -74,9 +69,9 @@ final class DelayedHandover {
         return producer != null && ((producer.lastSequence() - sequence) & Integer.MAX_VALUE) < 1 << 30;
     }
 
-    private static Promise<Reply<Boolean>> store(LedMirror mirror, long producerId, List<LogRecord> records) {
-        if (records.isEmpty()) return Replies.answered(true);
-        if (!mirror.isIn(MirrorState::isDetached)) return Replies.failed("another node leads the partition");
+    private static Task<Boolean> store(LedMirror mirror, long producerId, List<LogRecord> records) {
+        if (records.isEmpty()) return Task.of(true);
+        if (!mirror.isIn(MirrorState::isDetached)) return Task.failed("another node leads the partition");
         int sequence = (int) (records.getLast().offset() & Integer.MAX_VALUE);
         var header = new BatchBuilder()
                 .producer(producerId, (short) 0, sequence)
@@ -84,27 +79,26 @@ final class DelayedHandover {
                 .build();
         return DelayedAppends.of(mirror.partition())
                 .takeOver(new RecordBatch(header, 0), records)
-                .map(code -> code == Errors.NONE
-                        ? Reply.of(true)
-                        : Reply.failed("delayed records cannot be stored now: " + code));
+                .tryMap(code -> code == Errors.NONE
+                        ? Result.of(true)
+                        : Result.failed("delayed records cannot be stored now: " + code));
     }
 
     /// Appends the records that wait for `original` in this cluster, and that its new source has not taken over,
     /// to the topic that saves its records. Their timestamps are their due times.
     ///
     /// @param savedBefore how many of them earlier attempts have appended
-    static Promise<Reply<Boolean>> save(LedMirror saved, PartitionId original, Fork fork, long savedBefore) {
+    static Task<Boolean> save(LedMirror saved, PartitionId original, Fork fork, long savedBefore) {
         var image = saved.cluster().image();
         var delayLog = image.topic(TopicNameRules.DELAYED_RECORDS).orElse(null);
         boolean hasDelays = MirroredTopic.find(image, original.topicId())
                 .filter(topic -> topic.hasDelays(image))
                 .isPresent();
-        if (delayLog == null || !hasDelays || fork.delayedEnd() == Fork.ALL_DELAYED) return Replies.answered(true);
+        if (delayLog == null || !hasDelays || fork.delayedEnd() == Fork.ALL_DELAYED) return Task.of(true);
         int epoch = saved.partition().state().leaderEpoch();
         long[] toSkip = {savedBefore};
-        return Replies.then(
-                DelayLogReplay.of(saved.cluster(), DelayLogReplay.logOf(delayLog, original)),
-                replay -> replay.forEach(original, part -> {
+        return DelayLogReplay.of(saved.cluster(), DelayLogReplay.logOf(delayLog, original))
+                .then(replay -> replay.forEach(original, part -> {
                     var batch = new BatchBuilder();
                     // the outcome of a transaction may have come after the fork, although its records came before
                     for (var waiting : part)
@@ -116,9 +110,7 @@ final class DelayedHandover {
                                     || saved.partition()
                                             .append(new RecordBatch(batch.build(), 0))
                                             .isPresent());
-                    return isAppended
-                            ? Replies.answered(true)
-                            : Replies.failed("the partition has another leader epoch");
+                    return isAppended ? Task.of(true) : Task.failed("the partition has another leader epoch");
                 }));
     }
 }

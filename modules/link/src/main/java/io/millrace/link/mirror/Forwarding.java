@@ -2,13 +2,12 @@ package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.FetchedBatches;
 import io.millrace.link.cluster.PartitionAddress;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendOptions;
@@ -128,19 +127,17 @@ final class Forwarding implements MirrorLog.Forwarder {
         traffic.onForwarded(next.batch.sizeBytes());
         int channel = MirrorFetcher.CHANNEL + 1 + Math.floorMod(address.name().hashCode(), CHANNELS);
         var response = source.send(address.leader(), channel, produceCall(address, next.batch), TIMEOUT);
-        Replies.map(
-                        response,
-                        produced -> produced.responses()
-                                .iterator()
-                                .next()
-                                .partitionResponses()
-                                .getFirst())
+        response.map(produced -> produced.responses()
+                        .iterator()
+                        .next()
+                        .partitionResponses()
+                        .getFirst())
                 .thenAccept(reply -> {
                     isSending = false;
                     if (!next.result.isDone()) {
-                        if (reply instanceof Reply.Answered<PartitionProduceResponse> answer)
+                        if (reply instanceof Result.Success<PartitionProduceResponse> answer)
                             onAnswer(next, answer.value());
-                        else onFailure(next, Replies.failureOf(reply));
+                        else onFailure(next, reply.problem());
                     }
                     sendNext();
                 });

@@ -1,14 +1,13 @@
 package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.SourceMetadata;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.Result;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.MirrorState;
 import io.millrace.request.ConcurrencyLimiter;
@@ -94,11 +93,11 @@ final class LinkFetchers {
                         .toList())
                 .thenAccept(reply -> {
                     isLocating = false;
-                    if (reply instanceof Reply.Answered<SourceMetadata> metadata) {
+                    if (reply instanceof Result.Success<SourceMetadata> metadata) {
                         unlocated.forEach(copy -> copy.onMetadata(metadata.value(), link.name()));
                         if (unlocated.stream().anyMatch(PartitionCopy::hasFailedAgain)) source.doubtMetadata();
                     } else {
-                        unlocated.forEach(copy -> copy.onFailure(Replies.failureOf(reply)));
+                        unlocated.forEach(copy -> copy.onFailure(reply.problem()));
                     }
                 });
     }

@@ -2,12 +2,10 @@ package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.log.EpochEnd;
 import io.millrace.metadata.controller.RecoveredMetadata;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,55 +48,47 @@ final class LogComparison {
         this.lastEpoch = Math.max(mirror.log().lastEpoch(), remote == null ? -1 : remote.lastEpoch());
     }
 
-    Promise<Reply<Verdict>> run() {
+    Task<Verdict> run() {
         if (address.hasTopicId() && address.leaderEpoch() >= 0 && address.leaderEpoch() < lastEpoch)
-            return Replies.failed("the source names a former leader of " + address);
+            return Task.failed("the source names a former leader of " + address);
         var own = last;
         if (own == null) return compareOffsets(false);
-        return Replies.then(PartitionRequests.readBefore(source, address, end), read -> {
+        return PartitionRequests.readBefore(source, address, end).then(read -> {
             if (read.batches().isEmpty() || read.batches().getFirst().baseOffset() >= end) return compareOffsets(false);
             var theirs = read.batches().getFirst();
             boolean isOther = own.contradicts(BatchIdentity.of(theirs));
             return !isOther && theirs.partitionLeaderEpoch() == lastEpoch
-                    ? Replies.answered(CONTINUES)
+                    ? Task.of(CONTINUES)
                     : compareOffsets(isOther);
         });
     }
 
     /// The log start only advances. So if it is not after an offset that was out of range, the log ends before it.
-    private Promise<Reply<Verdict>> compareOffsets(boolean hasOtherBatch) {
-        return Replies.then(
-                PartitionRequests.isOutOfRange(source, address, end),
-                isOutOfRange -> Replies.then(
-                        endOfLastEpoch(),
-                        epochEnd -> Replies.then(
-                                PartitionRequests.offset(source, address, PartitionRequests.EARLIEST),
-                                start -> widen(judge(start, epochEnd, isOutOfRange, hasOtherBatch), start))));
+    private Task<Verdict> compareOffsets(boolean hasOtherBatch) {
+        return PartitionRequests.isOutOfRange(source, address, end)
+                .then(isOutOfRange -> endOfLastEpoch()
+                        .then(epochEnd -> PartitionRequests.offset(source, address, PartitionRequests.EARLIEST)
+                                .then(start -> widen(judge(start, epochEnd, isOutOfRange, hasOtherBatch), start))));
     }
 
     /// The epoch of a filler says nothing about the source.
-    private Promise<Reply<EpochEnd>> endOfLastEpoch() {
+    private Task<EpochEnd> endOfLastEpoch() {
         var tiers = mirror.partition().tiers();
         boolean endsInStore = tiers.remote().hasRecords() && tiers.localStartOffset() >= end;
         boolean isOfSource = (last != null || (endsInStore && mayBeRestored())) ? lastEpoch >= 0 : lastEpoch > 0;
-        return isOfSource
-                ? PartitionRequests.endOfEpoch(source, address, lastEpoch)
-                : Replies.answered(EpochEnd.UNKNOWN);
+        return isOfSource ? PartitionRequests.endOfEpoch(source, address, lastEpoch) : Task.of(EpochEnd.UNKNOWN);
     }
 
     /// A restored source may lack more than its epochs show. It may have aborted transactions that are committed
     /// here, and the logs may part among the records that it has deleted since.
     ///
     /// @param start the log start of the source
-    private Promise<Reply<Verdict>> widen(Verdict verdict, long start) {
+    private Task<Verdict> widen(Verdict verdict, long start) {
         if (!mayBeRestored() || !(verdict instanceof Verdict.Diverged(long offset, var reason)))
-            return Replies.answered(verdict);
+            return Task.of(verdict);
         long ownStart = Math.min(offset, mirror.partition().logStartOffset());
-        return Replies.map(
-                offset <= start
-                        ? Replies.answered(ownStart)
-                        : PartitionRequests.startOfAborted(source, address, offset),
-                first -> new Verdict.Diverged(Math.max(first, ownStart), reason));
+        return (offset <= start ? Task.of(ownStart) : PartitionRequests.startOfAborted(source, address, offset))
+                .map(first -> new Verdict.Diverged(Math.max(first, ownStart), reason));
     }
 
     /// A restore skips epochs from those of its backup, which may be some less than the mirror has.
@@ -133,11 +123,10 @@ final class LogComparison {
     /// topic without an id may have been created again.
     ///
     /// @param limit the mirror begins there at the latest, unless the source has deleted that offset
-    Promise<Reply<Verdict>> findStart(long startMs, long limit) {
-        return Replies.then(
-                PartitionRequests.offsetsSince(source, List.of(address), startMs),
-                found ->
-                        Replies.map(PartitionRequests.offset(source, address, PartitionRequests.EARLIEST), earliest -> {
+    Task<Verdict> findStart(long startMs, long limit) {
+        return PartitionRequests.offsetsSince(source, List.of(address), startMs)
+                .then(found -> PartitionRequests.offset(source, address, PartitionRequests.EARLIEST)
+                        .map(earliest -> {
                             long start = Math.max(earliest, Math.min(limit, found.getOrDefault(address.name(), 0L)));
                             return start > end ? new Verdict.StartsAt(start) : CONTINUES;
                         }));

@@ -2,9 +2,9 @@ package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -89,15 +89,13 @@ final class MirrorFetcher {
         boolean hasTopicIds = positions.values().stream()
                 .allMatch(position -> position.address().hasTopicId());
         var response = source.send(broker, CHANNEL, PartitionRequests.fetchCall(request, hasTopicIds), TIMEOUT);
-        Replies.then(
-                        response,
-                        fetched -> fetched.errorCode() != 0 && request.sessionEpoch() == 0
-                                ? Replies.<Long>failed("broker %d of the source refuses to fetch: %s"
-                                        .formatted(broker, Errors.forCode(fetched.errorCode())))
-                                : Replies.answered(onResponse(positions, fetched)))
+        response.then(fetched -> fetched.errorCode() != 0 && request.sessionEpoch() == 0
+                        ? Task.<Long>failed("broker %d of the source refuses to fetch: %s"
+                                .formatted(broker, Errors.forCode(fetched.errorCode())))
+                        : Task.of(onResponse(positions, fetched)))
                 .thenAccept(reply -> {
-                    if (reply instanceof Reply.Answered<Long> pauseNs) pause(pauseNs.value());
-                    else onFailure(Replies.failureOf(reply));
+                    if (reply instanceof Result.Success<Long> pauseNs) pause(pauseNs.value());
+                    else onFailure(reply.problem());
                 });
     }
 

@@ -3,17 +3,17 @@ package io.millrace.link.mirror;
 import io.millrace.link.cluster.FetchedBatches;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.SourceMetadata;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.metadata.image.MirrorPartition.Stop;
+import io.millrace.model.Result;
 import io.millrace.model.RetryDelay;
+import io.millrace.model.Task;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.Trouble;
 import java.util.Objects;
@@ -131,8 +131,8 @@ final class PartitionCopy {
 
     private void compare(PartitionAddress address, Link link) {
         state = new State.Comparing();
-        var opened = log == null ? CopiedLog.open(mirror, lag) : Replies.answered(log);
-        Replies.then(opened, copied -> {
+        var opened = log == null ? CopiedLog.open(mirror, lag) : Task.of(log);
+        opened.then(copied -> {
                     log = copied;
                     copied.setHarmlessHoles(CompactionAudit.Holes.NONE);
                     var comparison = new LogComparison(source, address, mirror, copied.last());
@@ -148,9 +148,9 @@ final class PartitionCopy {
                 })
                 .thenAccept(reply -> {
                     if (!(state instanceof State.Comparing) || isClosed) return;
-                    if (reply instanceof Reply.Answered<LogComparison.Verdict> verdict)
+                    if (reply instanceof Result.Success<LogComparison.Verdict> verdict)
                         onCompared(address, verdict.value());
-                    else onFailure(Replies.failureOf(reply));
+                    else onFailure(reply.problem());
                 });
     }
 
@@ -164,8 +164,8 @@ final class PartitionCopy {
         state = new State.Comparing();
         new CompactionAudit(source, address, mirror, limits).run().thenAccept(reply -> {
             if (!(state instanceof State.Comparing) || isClosed) return;
-            if (!(reply instanceof Reply.Answered<Optional<CompactionAudit.Holes>>(var holes))) {
-                onFailure(Replies.failureOf(reply));
+            if (!(reply instanceof Result.Success<Optional<CompactionAudit.Holes>>(var holes))) {
+                onFailure(reply.problem());
             } else if (holes.isEmpty()) {
                 stop(stop);
             } else {

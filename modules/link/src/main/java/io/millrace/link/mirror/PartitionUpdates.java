@@ -1,9 +1,9 @@
 package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -40,8 +40,8 @@ final class PartitionUpdates {
         cluster.change(new LinkCommand.UpdateMirrorPartitions(updates)).thenAccept(reply -> {
             isSending = false;
             for (var update : updates) waiting.remove(update.partition(), update);
-            if (reply instanceof Reply.Failed<?> failure)
-                LOG.debug("{} mirror partitions are not changed yet: {}", updates.size(), failure.reason());
+            if (reply instanceof Result.Failed<?> failure)
+                LOG.debug("{} mirror partitions are not changed yet: {}", updates.size(), failure.problem());
         });
     }
 }

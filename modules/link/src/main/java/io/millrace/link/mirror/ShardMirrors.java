@@ -3,13 +3,13 @@ package io.millrace.link.mirror;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.link.MirrorState;
 import io.millrace.net.Loop;
 import io.millrace.replica.Partition;
@@ -165,7 +165,7 @@ public final class ShardMirrors {
 
     private @Nullable LinkFetchers fetchersOf(Link link) {
         if (!fetchers.containsKey(link.id())
-                && sources.open(link, cluster.loop()) instanceof Reply.Answered<SourceCluster> source)
+                && sources.open(link, cluster.loop()) instanceof Result.Success<SourceCluster> source)
             fetchers.put(link.id(), new LinkFetchers(link, source.value(), cluster, traffic.apply(link)));
         return fetchers.get(link.id());
     }

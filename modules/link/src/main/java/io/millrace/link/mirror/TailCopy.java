@@ -2,11 +2,10 @@ package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.request.ConcurrencyLimiter;
@@ -72,27 +71,28 @@ final class TailCopy {
         }
     }
 
-    private void read(Supplier<Promise<Reply<Boolean>>> work, Consumer<Boolean> whenDone) {
+    private void read(Supplier<Task<Boolean>> work, Consumer<Boolean> whenDone) {
         isReading = true;
-        reads.submit(work, () -> Reply.failed("the node is stopping")).thenAccept(reply -> {
+        reads.submit(work).thenAccept(reply -> {
             isReading = false;
-            if (reply instanceof Reply.Answered<Boolean> answer) whenDone.accept(answer.value());
-            else LOG.debug("{} cannot save records now: {}", mirror, Replies.failureOf(reply));
+            if (reply instanceof Result.Success<Boolean> answer) whenDone.accept(answer.value());
+            else LOG.debug("{} cannot save records now: {}", mirror, reply.problem());
         });
     }
 
     /// Completes with true if nothing is left.
-    private Promise<Reply<Boolean>> copyNext(PartitionAddress address, Fork fork) {
+    private Task<Boolean> copyNext(PartitionAddress address, Fork fork) {
         var cluster = mirror.cluster();
         int epoch = mirror.partition().state().leaderEpoch();
-        return Replies.then(PartitionRequests.range(cluster, address), range -> {
+        return PartitionRequests.range(cluster, address).then(range -> {
             position = Math.max(position, range.first());
-            if (position >= range.end()) return Replies.answered(true);
-            return Replies.map(PartitionRequests.read(cluster, address, position, READ_BYTES), read -> {
-                if (mirror.isIn(state -> state == MirrorState.RECEIVING)
-                        && mirror.partition().state().leaderEpoch() == epoch) append(read.batches(), fork);
-                return false;
-            });
+            if (position >= range.end()) return Task.of(true);
+            return PartitionRequests.read(cluster, address, position, READ_BYTES)
+                    .map(read -> {
+                        if (mirror.isIn(state -> state == MirrorState.RECEIVING)
+                                && mirror.partition().state().leaderEpoch() == epoch) append(read.batches(), fork);
+                        return false;
+                    });
         });
     }
 

@@ -1,15 +1,13 @@
 package io.millrace.link.sync;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Topic;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.Operation;
@@ -38,14 +36,14 @@ public final class AclSync {
 
     private AclSync() {}
 
-    static Promise<Reply<List<Trouble>>> run(
+    static Task<List<Trouble>> run(
             LocalCluster cluster, SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot) {
-        if (!link.spec().copiesAcls() || link.mode() == Link.Mode.ENDED) return Replies.answered(List.of());
-        return Replies.then(
-                fetch(source, link.spec(), plan, snapshot, cluster.image()),
-                acls -> isCurrent(cluster.image(), link, acls)
-                        ? Replies.answered(List.of())
-                        : Replies.map(cluster.change(new LinkCommand.CopyAcls(link.id(), acls)), _ -> List.of()));
+        if (!link.spec().copiesAcls() || link.mode() == Link.Mode.ENDED) return Task.of(List.of());
+        return fetch(source, link.spec(), plan, snapshot, cluster.image())
+                .then(acls -> isCurrent(cluster.image(), link, acls)
+                        ? Task.of(List.of())
+                        : cluster.change(new LinkCommand.CopyAcls(link.id(), acls))
+                                .map(_ -> List.of()));
     }
 
     private static boolean isCurrent(ClusterImage image, Link link, List<Acl> acls) {
@@ -56,13 +54,13 @@ public final class AclSync {
     }
 
     /// The ACLs as they would be here.
-    public static Promise<Reply<List<Acl>>> fetch(
+    public static Task<List<Acl>> fetch(
             SourceCluster source, LinkSpec spec, TopicPlan plan, SourceSnapshot snapshot, ClusterImage image) {
-        return Replies.then(list(source), theirs -> {
+        return list(source).then(theirs -> {
             var acls = translate(theirs, spec, plan, snapshot, image);
             return acls.size() > MAX_ACLS
-                    ? Replies.failed("the link would copy more than " + MAX_ACLS + " ACLs")
-                    : Replies.answered(acls);
+                    ? Task.failed("the link would copy more than " + MAX_ACLS + " ACLs")
+                    : Task.of(acls);
         });
     }
 
@@ -80,7 +78,7 @@ public final class AclSync {
     }
 
     /// All ACLs of the source.
-    public static Promise<Reply<List<Acl>>> list(SourceCluster source) {
+    public static Task<List<Acl>> list(SourceCluster source) {
         var request = new DescribeAclsRequestData()
                 .setResourceTypeFilter(ANY)
                 .setResourceNameFilter(null)
@@ -89,12 +87,11 @@ public final class AclSync {
                 .setHostFilter(null)
                 .setOperation(ANY)
                 .setPermissionType(ANY);
-        return Replies.then(
-                source.sendToAny(new Call<>(ApiKeys.DESCRIBE_ACLS, 1, 3, _ -> request, DescribeAclsResponseData.class)),
-                response -> {
+        return source.sendToAny(new Call<>(ApiKeys.DESCRIBE_ACLS, 1, 3, _ -> request, DescribeAclsResponseData.class))
+                .then(response -> {
                     var code = Errors.forCode(response.errorCode());
                     if (code != Errors.NONE && code != Errors.SECURITY_DISABLED)
-                        return Replies.failed("the source does not list its ACLs: " + code);
+                        return Task.failed("the source does not list its ACLs: " + code);
                     var acls = new ArrayList<Acl>();
 
                     for (var resource : response.resources()) {
@@ -106,7 +103,7 @@ public final class AclSync {
                                 resource.patternType() == AclFilter.Names.PREFIXED.code());
                         for (var entry : resource.acls()) acl(theirs, entry).ifPresent(acls::add);
                     }
-                    return Replies.answered(acls);
+                    return Task.of(acls);
                 });
     }
 

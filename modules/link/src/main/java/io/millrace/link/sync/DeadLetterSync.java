@@ -1,15 +1,13 @@
 package io.millrace.link.sync;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +23,7 @@ final class DeadLetterSync {
 
     private DeadLetterSync() {}
 
-    static Promise<Reply<List<ControllerResponse>>> run(LocalCluster cluster, Link link, SourceSnapshot snapshot) {
+    static Task<List<ControllerResponse>> run(LocalCluster cluster, Link link, SourceSnapshot snapshot) {
         var image = cluster.image();
         var mirrors = new TreeMap<String, MirroredTopic>();
         for (var mirror : MirroredTopic.of(image, link.id(), state -> state != MirrorState.RECEIVING))
@@ -49,7 +47,7 @@ final class DeadLetterSync {
             if (!wanted.equals(image.provenance().deadLetterSources(mirror.id())))
                 commands.add(new LinkCommand.FollowDeadLetters(link.id(), mirror.id(), wanted));
         }
-        return Replies.each(commands, cluster::change);
+        return Task.collect(commands, cluster::change);
     }
 
     private static DeadLetterSource local(DeadLetterSource source, @Nullable MirroredTopic mirror, Renaming renaming) {

@@ -3,9 +3,7 @@ package io.millrace.link.sync;
 import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.LinkQueries;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.query.ReplicaReport;
@@ -14,7 +12,7 @@ import io.millrace.metadata.image.Export;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.Trouble;
 import java.util.Collection;
@@ -48,19 +46,18 @@ final class ExportSync {
     }
 
     /// @param copied the topics that are copied, or are about to be
-    Promise<Reply<List<Trouble>>> run(SourceCluster source, Collection<TopicPlan.CopiedTopic> copied) {
-        if (!snapshot.hasLinks()) return Replies.answered(List.of());
+    Task<List<Trouble>> run(SourceCluster source, Collection<TopicPlan.CopiedTopic> copied) {
+        if (!snapshot.hasLinks()) return Task.of(List.of());
         var consumed = copied.stream().filter(ExportSync::isQueue).toList();
         var ids = consumed.stream()
                 .flatMap(topic -> Stream.ofNullable(topic.mirror()))
                 .map(MirroredTopic::id)
                 .toList();
-        return cluster.replicasOf(ids).flatMap(replicas -> {
+        return cluster.replicasOf(ids).then(replicas -> {
             var changes = changes(copied, replicas.leaders());
-            if (changes.isEmpty()) return Replies.answered(List.of());
-            return Replies.map(
-                    LinkQueries.ask(source::sendToAny, new LinkQuery.SetExports(changes), LinkReport.Replicas.class),
-                    _ -> List.of());
+            if (changes.isEmpty()) return Task.of(List.of());
+            return LinkQueries.ask(source::sendToAny, new LinkQuery.SetExports(changes), LinkReport.Replicas.class)
+                    .map(_ -> List.of());
         });
     }
 

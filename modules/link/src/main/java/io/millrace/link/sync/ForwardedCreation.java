@@ -2,10 +2,8 @@ package io.millrace.link.sync;
 
 import io.millrace.config.ViewSettings;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
@@ -14,6 +12,8 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.request.ConcurrencyLimiter;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +92,7 @@ public final class ForwardedCreation {
                             List.of(new MetadataRequestData.MetadataRequestTopic().setName(sourceName(link, topic))));
             send(link, new Call<>(ApiKeys.METADATA, 7, 12, _ -> request, MetadataResponseData.class))
                     .thenAccept(reply -> {
-                        if (reply instanceof Reply.Answered<MetadataResponseData>(var response)
+                        if (reply instanceof Result.Success<MetadataResponseData>(var response)
                                 && response.topics().stream()
                                         .anyMatch(
                                                 found -> found.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()))
@@ -106,12 +106,12 @@ public final class ForwardedCreation {
     /// Completes when the mirror exists. The source places the replicas.
     public Promise<CreatedTopic> create(Link link, NewTopic topic) {
         var call = new Call<>(ApiKeys.CREATE_TOPICS, 2, 7, _ -> requestOf(link, topic), CreateTopicsResponseData.class);
-        return Replies.map(
-                        send(link, call),
-                        response -> response.topics().iterator().next())
+        return send(link, call)
+                .map(response -> response.topics().iterator().next())
+                .result()
                 .flatMap(reply -> {
-                    if (!(reply instanceof Reply.Answered<CreateTopicsResponseData.CreatableTopicResult>(var result)))
-                        return refused(link, topic, Errors.REQUEST_TIMED_OUT, Replies.failureOf(reply));
+                    if (!(reply instanceof Result.Success<CreateTopicsResponseData.CreatableTopicResult>(var result)))
+                        return refused(link, topic, Errors.REQUEST_TIMED_OUT, reply.problem());
                     var code = Errors.forCode(result.errorCode());
                     return code == Errors.NONE
                             ? awaitMirror(link, topic, MAX_POLLS)
@@ -141,11 +141,10 @@ public final class ForwardedCreation {
         return request;
     }
 
-    private <R extends ApiMessage> Promise<Reply<R>> send(Link link, Call<R> call) {
-        if (link.isPaused()) return Replies.failed("the link is paused");
+    private <R extends ApiMessage> Task<R> send(Link link, Call<R> call) {
+        if (link.isPaused()) return Task.failed("the link is paused");
         return limiter.submit(
-                () -> Sources.use(sources.open(link, cluster.loop()), source -> source.sendToController(call)),
-                () -> Reply.failed("the node is stopping"));
+                () -> Sources.use(sources.open(link, cluster.loop()), source -> source.sendToController(call)));
     }
 
     private Promise<CreatedTopic> awaitMirror(Link link, NewTopic topic, int pollsLeft) {

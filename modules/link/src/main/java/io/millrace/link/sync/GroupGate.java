@@ -2,14 +2,14 @@ package io.millrace.link.sync;
 
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.Sources;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.Trouble;
 import java.util.ArrayList;
@@ -155,13 +155,13 @@ public final class GroupGate {
         if (decisions.size() >= MAX_DECISIONS) return Promise.completed(false);
         forgetPast();
         var waiter = new Waiter(question.link().id(), question.group());
-        var decision = Replies.then(
-                        belongsHere(question),
-                        isHere -> isHere ? checkRunning(question) : check(question, refusals.containsKey(waiter)))
+        var decision = belongsHere(question)
+                .then(isHere -> isHere ? checkRunning(question) : check(question, refusals.containsKey(waiter)))
+                .result()
                 .map(reply -> {
 
                     // otherwise the coordinator here does not answer, which would refuse the member too
-                    return reply instanceof Reply.Answered<Optional<Trouble>> obstacle
+                    return reply instanceof Result.Success<Optional<Trouble>> obstacle
                             && note(waiter, obstacle.value().orElse(null));
                 });
         decisions.put(question, decision);
@@ -171,12 +171,12 @@ public final class GroupGate {
     }
 
     /// Completes with what the group waits for.
-    private Promise<Reply<Optional<Trouble>>> check(Question question, boolean hasWaited) {
+    private Task<Optional<Trouble>> check(Question question, boolean hasWaited) {
         var link = question.link();
         long startNs = cluster.clock().monotonicNs();
         var handover = Sources.use(sources.open(link, cluster.loop()), source -> {
-            var contact = source.metadata(List.of()).map(reply -> {
-                if (reply instanceof Reply.Failed)
+            var contact = source.metadata(List.of()).mapResult(reply -> {
+                if (reply instanceof Result.Failed)
                     outages.merge(
                             link.id(),
                             new Outage(startNs, cluster.clock().monotonicNs()),
@@ -185,53 +185,50 @@ public final class GroupGate {
                 return reply;
             });
             var attempt = new GroupHandover(cluster, source, link, question.group(), hasWaited);
-            return Replies.then(
-                    contact, _ -> question.rule() == Rule.RENAMED ? attempt.runBetweenRegions() : attempt.run());
+            return contact.then(_ -> question.rule() == Rule.RENAMED ? attempt.runBetweenRegions() : attempt.run());
         });
         return switch (question.rule()) {
             case MOVING, PROMOTED ->
-                handover.flatMap(reply -> reply instanceof Reply.Failed<?> failure
-                        ? inDoubt(question, failure.reason())
-                        : Promise.completed(reply));
-            case FAILED_OVER, RENAMED -> ifPrompt(handover).map(Reply::of);
+                handover.handle(reply -> reply instanceof Result.Failed<?> failure
+                        ? inDoubt(question, failure.problem())
+                        : Task.completed(reply));
+            case FAILED_OVER, RENAMED -> ifPrompt(handover).asTask();
         };
     }
 
     /// A further member of a running group waits only if the source answers at once. The other members may all
     /// read local topics.
-    private Promise<Reply<Optional<Trouble>>> checkRunning(Question question) {
+    private Task<Optional<Trouble>> checkRunning(Question question) {
         var link = question.link();
         if (!link.spec().prefix().isEmpty() || question.rule() == Rule.RENAMED || question.rule() == Rule.FAILED_OVER)
-            return Replies.answered(Optional.empty());
-        return Replies.then(
-                hasCommitted(question),
-                hasMoved -> ifPrompt(Sources.use(sources.open(link, cluster.loop()), source -> {
+            return Task.of(Optional.empty());
+        return hasCommitted(question)
+                .then(hasMoved -> ifPrompt(Sources.use(sources.open(link, cluster.loop()), source -> {
                             var handover = new GroupHandover(cluster, source, link, question.group(), false);
-                            return Replies.then(
-                                    source.metadata(List.of()),
-                                    _ -> hasMoved ? handover.checkMembers() : handover.run());
+                            return source.metadata(List.of())
+                                    .then(_ -> hasMoved ? handover.checkMembers() : handover.run());
                         }))
-                        .map(Reply::of));
+                        .asTask());
     }
 
     /// Empty if the handover fails or takes too long.
-    private Promise<Optional<Trouble>> ifPrompt(Promise<Reply<Optional<Trouble>>> handover) {
+    private Promise<Optional<Trouble>> ifPrompt(Task<Optional<Trouble>> handover) {
         var first = new Promise<Optional<Trouble>>();
         Consumer<Optional<Trouble>> complete = obstacle -> {
             if (!first.isDone()) first.complete(obstacle);
         };
         handover.thenAccept(reply -> complete.accept(
-                reply instanceof Reply.Answered<Optional<Trouble>> answer ? answer.value() : Optional.empty()));
+                reply instanceof Result.Success<Optional<Trouble>> answer ? answer.value() : Optional.empty()));
         cluster.loop().schedule(PATIENCE_NS, () -> complete.accept(Optional.empty()));
         return first;
     }
 
-    private Promise<Reply<Optional<Trouble>>> inDoubt(Question question, String failure) {
+    private Task<Optional<Trouble>> inDoubt(Question question, String failure) {
         var link = question.link();
         var outage = outages.get(link.id());
         boolean isPromoted = question.rule() == Rule.PROMOTED;
         if (isPromoted && outage != null && outage.lastNs() - outage.firstNs() >= SWITCHED_OFF_NS)
-            return Replies.answered(Optional.empty());
+            return Task.of(Optional.empty());
         var trouble = new Trouble(
                 "group %s waits, because it may still run at the source: %s"
                         .formatted(SourceText.excerpt(question.group()), failure),
@@ -241,23 +238,21 @@ public final class GroupGate {
                                 link.mode() == Link.Mode.ENDED ? "delete" : "failover",
                                 link.name(),
                                 GroupHandover.exclusion(link, question.group())));
-        return Replies.map(hasCommitted(question), hasMoved -> hasMoved ? Optional.empty() : Optional.of(trouble));
+        return hasCommitted(question).map(hasMoved -> hasMoved ? Optional.empty() : Optional.of(trouble));
     }
 
     /// With a prefix, a group that has committed here is at home in both clusters, also while the link forwards.
-    private Promise<Reply<Boolean>> belongsHere(Question question) {
+    private Task<Boolean> belongsHere(Question question) {
         boolean mayRunInBoth = question.rule() == Rule.MOVING
                 && !question.link().spec().prefix().isEmpty();
-        return Replies.then(
-                GroupRequests.hasMembers(cluster, question.group()),
-                runsHere -> !runsHere && mayRunInBoth ? hasCommitted(question) : Replies.answered(runsHere));
+        return GroupRequests.hasMembers(cluster, question.group())
+                .then(runsHere -> !runsHere && mayRunInBoth ? hasCommitted(question) : Task.of(runsHere));
     }
 
     /// Whether the group has offsets of its own in the mirrors.
-    private Promise<Reply<Boolean>> hasCommitted(Question question) {
-        return Replies.map(
-                GroupRequests.offsets(cluster, question.group(), false),
-                local -> local.values().stream()
+    private Task<Boolean> hasCommitted(Question question) {
+        return GroupRequests.offsets(cluster, question.group(), false)
+                .map(local -> local.values().stream()
                         .anyMatch(offset -> offset.isOwn()
                                 && mirrorOf(question.link(), offset.partition().topic())
                                         .isPresent()));

@@ -6,12 +6,10 @@ import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.GroupRequests.ListedGroup;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Trouble;
 import java.util.List;
 import java.util.Optional;
@@ -28,72 +26,64 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(1_300);
 
     /// For a group that may run in both clusters. It waits only if it has left another region, for the mirrors.
-    Promise<Reply<Optional<Trouble>>> runBetweenRegions() {
-        return Replies.then(
-                run(),
-                obstacle -> obstacle.equals(Optional.of(laggingMirrors()))
-                        ? Replies.map(
-                                SourceSnapshot.take(source, link, cluster.image()),
-                                snapshot -> obstacle.filter(_ -> RegionOffsets.isRegion(link, snapshot)))
-                        : Replies.answered(Optional.empty()));
+    Task<Optional<Trouble>> runBetweenRegions() {
+        return run().then(obstacle -> obstacle.equals(Optional.of(laggingMirrors()))
+                ? SourceSnapshot.take(source, link, cluster.image())
+                        .map(snapshot -> obstacle.filter(_ -> RegionOffsets.isRegion(link, snapshot)))
+                : Task.of(Optional.empty()));
     }
 
     /// For a group that has its offsets here.
-    Promise<Reply<Optional<Trouble>>> checkMembers() {
-        return Replies.then(
-                GroupRequests.hasMembers(source, name),
-                hasMembers -> hasMembers ? waitsForMembers() : Replies.answered(Optional.empty()));
+    Task<Optional<Trouble>> checkMembers() {
+        return GroupRequests.hasMembers(source, name)
+                .then(hasMembers -> hasMembers ? waitsForMembers() : Task.of(Optional.empty()));
     }
 
     /// Copies the last offsets of the group, or completes with what it waits for. Fails if that is unknown.
-    Promise<Reply<Optional<Trouble>>> run() {
-        return Replies.then(
-                GroupRequests.find(source, name),
-                found -> found.map(this::takeOver).orElseGet(this::takeOverUnknown));
+    Task<Optional<Trouble>> run() {
+        return GroupRequests.find(source, name)
+                .then(found -> found.map(this::takeOver).orElseGet(this::takeOverUnknown));
     }
 
     /// A source soon forgets a group without members and offsets.
-    private Promise<Reply<Optional<Trouble>>> takeOverUnknown() {
+    private Task<Optional<Trouble>> takeOverUnknown() {
         return hasWaited
-                ? Replies.then(SourceSnapshot.take(source, link, cluster.image()), this::awaitTables)
-                : Replies.answered(Optional.empty());
+                ? SourceSnapshot.take(source, link, cluster.image()).then(this::awaitTables)
+                : Task.of(Optional.empty());
     }
 
-    private Promise<Reply<Optional<Trouble>>> awaitTables(SourceSnapshot snapshot) {
-        return Replies.then(
-                new TableCatchUp(cluster, source, snapshot).run(new TopicPlan(link, snapshot, cluster.image())),
-                areCurrent -> areCurrent
-                        ? Replies.answered(Optional.empty())
+    private Task<Optional<Trouble>> awaitTables(SourceSnapshot snapshot) {
+        return new TableCatchUp(cluster, source, snapshot)
+                .run(new TopicPlan(link, snapshot, cluster.image()))
+                .then(areCurrent -> areCurrent
+                        ? Task.of(Optional.empty())
                         : waitsFor(
                                 "the mirrors of compacted topics, which may have its positions",
                                 "let the link catch up; " + exclusion(link, name)));
     }
 
-    private Promise<Reply<Optional<Trouble>>> takeOver(ListedGroup group) {
-        return Replies.then(GroupRequests.hasMembers(source, group), hasMembers -> {
+    private Task<Optional<Trouble>> takeOver(ListedGroup group) {
+        return GroupRequests.hasMembers(source, group).then(hasMembers -> {
             if (hasMembers) return waitsForMembers();
-            return Replies.then(
-                    SourceSnapshot.take(source, link, cluster.image()),
-                    snapshot -> Replies.then(
-                            hasLockedRecords(group, snapshot),
-                            isWorking -> isWorking
+            return SourceSnapshot.take(source, link, cluster.image())
+                    .then(snapshot -> hasLockedRecords(group, snapshot)
+                            .then(isWorking -> isWorking
                                     ? waitsFor("the records that its workers hold at the source", "")
                                     : copy(group, snapshot)));
         });
     }
 
     /// During a long job, a worker that uses HTTP is no member.
-    private Promise<Reply<Boolean>> hasLockedRecords(ListedGroup group, SourceSnapshot snapshot) {
-        if (!group.isShareGroup() || !snapshot.hasLinks()) return Replies.answered(false);
-        return Replies.then(GroupRequests.offsets(source, group, _ -> true, false), offsets -> {
+    private Task<Boolean> hasLockedRecords(ListedGroup group, SourceSnapshot snapshot) {
+        if (!group.isShareGroup() || !snapshot.hasLinks()) return Task.of(false);
+        return GroupRequests.offsets(source, group, _ -> true, false).then(offsets -> {
             var started = GroupOffset.byPartition(offsets);
             var partitions = snapshot.metadata().topics().values().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .filter(partition -> started.containsKey(partition.name()))
                     .toList();
-            return Replies.map(
-                    Replies.each(partitions, partition -> GroupRequests.hasLockedRecords(source, name, partition)),
-                    all -> all.contains(true));
+            return Task.collect(partitions, partition -> GroupRequests.hasLockedRecords(source, name, partition))
+                    .map(all -> all.contains(true));
         });
     }
 
@@ -104,7 +94,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                 .formatted(link.name(), excluded.collect(Collectors.joining("' '")));
     }
 
-    private Promise<Reply<Optional<Trouble>>> copy(ListedGroup group, SourceSnapshot snapshot) {
+    private Task<Optional<Trouble>> copy(ListedGroup group, SourceSnapshot snapshot) {
         var image = cluster.image();
         var plan = new TopicPlan(link, snapshot, image);
         var planned = Stream.concat(
@@ -112,12 +102,10 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         plan.views().stream().map(TopicPlan.CopiedView::sourceName))
                 .collect(Collectors.toSet());
         var mirrored = OffsetLimits.find(cluster, OffsetLimits.followed(image, link, snapshot), snapshot);
-        return Replies.then(
-                mirrored.flatMap(limits -> copyBetweenRegions(group, snapshot, limits)),
-                _ -> mirrored.flatMap(limits -> Replies.then(
-                        GroupRequests.offsets(
-                                source, group, topic -> limits.covers(topic) || planned.contains(topic), true),
-                        offsets -> {
+        return mirrored.then(limits -> copyBetweenRegions(group, snapshot, limits))
+                .then(_ -> mirrored.then(limits -> GroupRequests.offsets(
+                                source, group, topic -> limits.covers(topic) || planned.contains(topic), true)
+                        .then(offsets -> {
                             if (offsets.isEmpty()) return awaitTables(snapshot);
                             return offsets.stream()
                                             .allMatch(offset -> limits.covers(
@@ -127,43 +115,39 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         })));
     }
 
-    private Promise<Reply<Boolean>> copyBetweenRegions(
-            ListedGroup group, SourceSnapshot snapshot, OffsetLimits mirrors) {
+    private Task<Boolean> copyBetweenRegions(ListedGroup group, SourceSnapshot snapshot, OffsetLimits mirrors) {
         var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
-        if (shared.isEmpty() || group.isShareGroup()) return Replies.answered(true);
+        if (shared.isEmpty() || group.isShareGroup()) return Task.of(true);
         return OffsetLimits.ofTopics(cluster, shared, snapshot)
-                .flatMap(origins -> copyBetweenRegions(group, mirrors, origins));
+                .then(origins -> copyBetweenRegions(group, mirrors, origins));
     }
 
     /// A lower commit here is either stale or a reset. Only the rounds of the links know that, so one is awaited.
-    private Promise<Reply<Boolean>> copyBetweenRegions(ListedGroup group, OffsetLimits mirrors, OffsetLimits origins) {
-        return Replies.then(
-                GroupRequests.offsets(source, group, topic -> mirrors.covers(topic) || origins.covers(topic), true),
-                offsets -> {
+    private Task<Boolean> copyBetweenRegions(ListedGroup group, OffsetLimits mirrors, OffsetLimits origins) {
+        return GroupRequests.offsets(source, group, topic -> mirrors.covers(topic) || origins.covers(topic), true)
+                .then(offsets -> {
                     var regions = new RegionOffsets(cluster);
                     var mirrored = mirrors.translate(offsets);
                     var returning = origins.translate(offsets);
-                    return Replies.then(
-                            regions.wouldReplace(
+                    return regions.wouldReplace(
                                     name,
                                     Stream.concat(mirrored.stream(), returning.stream())
-                                            .toList()),
-                            isInDoubt -> {
+                                            .toList())
+                            .then(isInDoubt -> {
                                 if (!isInDoubt || link.isPaused()) return regions.commit(name, mirrored, returning);
-                                return Replies.then(
-                                        write(
+                                return write(
                                                 group,
                                                 returning.stream()
                                                         .filter(GroupOffset::isOwn)
-                                                        .toList()),
-                                        _ -> cluster.after(ROUND_NS).map(Reply::of));
+                                                        .toList())
+                                        .then(_ -> cluster.after(ROUND_NS).asTask());
                             });
                 });
     }
 
     /// A detached mirror gets no more records, so nobody waits for it.
-    private Promise<Reply<Optional<Trouble>>> copy(ListedGroup group, OffsetLimits limits, List<GroupOffset> offsets) {
-        return Replies.then(GroupRequests.offsets(cluster, name, group.isShareGroup()), local -> {
+    private Task<Optional<Trouble>> copy(ListedGroup group, OffsetLimits limits, List<GroupOffset> offsets) {
+        return GroupRequests.offsets(cluster, name, group.isShareGroup()).then(local -> {
             var needed = offsets.stream()
                     .filter(offset -> {
                         var partition = limits.localPartition(offset.partition());
@@ -171,33 +155,31 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         return isMirror(partition) && (here == null || (!here.isOwn() && here.offset() < offset.end()));
                     })
                     .toList();
-            return Replies.then(
-                    limits.reach(needed) ? Replies.answered(needed) : withinLogs(needed),
-                    valid -> Replies.then(
-                            write(group, limits.translate(offsets)),
-                            _ -> limits.reach(valid) ? Replies.answered(Optional.empty()) : waitsForMirrors()));
+            return (limits.reach(needed) ? Task.of(needed) : withinLogs(needed))
+                    .then(valid -> write(group, limits.translate(offsets))
+                            .then(_ -> limits.reach(valid) ? Task.of(Optional.empty()) : waitsForMirrors()));
         });
     }
 
     /// After a cutover, a share group that has not waited may have been reset here, which must stay.
-    private Promise<Reply<Boolean>> write(ListedGroup group, List<GroupOffset> offsets) {
+    private Task<Boolean> write(ListedGroup group, List<GroupOffset> offsets) {
         if (!group.isShareGroup()) return OffsetWriter.commit(cluster, name, offsets, CommittedOffset.COPIED);
         var wanted = offsets.stream()
                 .filter(offset -> hasWaited || isMirror(offset.partition()))
                 .toList();
-        return wanted.isEmpty() ? Replies.answered(true) : new ShareGroupSync(cluster, source).copy(link, name, wanted);
+        return wanted.isEmpty() ? Task.of(true) : new ShareGroupSync(cluster, source).copy(link, name, wanted);
     }
 
     private boolean isMirror(TopicPartition partition) {
         return OffsetLimits.isMirror(cluster.image(), partition.topic());
     }
 
-    private Promise<Reply<Optional<Trouble>>> waitsForMembers() {
+    private Task<Optional<Trouble>> waitsForMembers() {
         return waitsFor("its members at the source", "stop them; " + exclusion(link, name));
     }
 
-    private Promise<Reply<Optional<Trouble>>> waitsForMirrors() {
-        return Replies.answered(Optional.of(laggingMirrors()));
+    private Task<Optional<Trouble>> waitsForMirrors() {
+        return Task.of(Optional.of(laggingMirrors()));
     }
 
     private Trouble laggingMirrors() {
@@ -206,8 +188,8 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                 link.isPaused() ? "type `millrace link resume " + link.name() + "`" : "");
     }
 
-    private Promise<Reply<Optional<Trouble>>> waitsFor(String what, String remedy) {
-        return Replies.answered(Optional.of(waiting(what, remedy)));
+    private Task<Optional<Trouble>> waitsFor(String what, String remedy) {
+        return Task.of(Optional.of(waiting(what, remedy)));
     }
 
     private Trouble waiting(String what, String remedy) {
@@ -215,23 +197,20 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
     }
 
     /// A group may have an offset beyond the end of its partition, which no mirror would ever reach.
-    private Promise<Reply<List<GroupOffset>>> withinLogs(List<GroupOffset> offsets) {
-        var ends = Replies.then(
-                source.metadata(offsets.stream()
+    private Task<List<GroupOffset>> withinLogs(List<GroupOffset> offsets) {
+        var ends = source.metadata(offsets.stream()
                         .map(offset -> offset.partition().topic())
                         .distinct()
-                        .toList()),
-                metadata -> PartitionRequests.offsets(
+                        .toList())
+                .then(metadata -> PartitionRequests.offsets(
                         source,
                         metadata.topics().values().stream()
                                 .flatMap(topic -> topic.partitions().stream())
                                 .toList(),
                         PartitionRequests.LATEST));
-        return Replies.map(
-                ends,
-                found -> offsets.stream()
-                        .map(offset -> offset.in(
-                                offset.partition().topic(), found.getOrDefault(offset.partition(), Long.MAX_VALUE)))
-                        .toList());
+        return ends.map(found -> offsets.stream()
+                .map(offset ->
+                        offset.in(offset.partition().topic(), found.getOrDefault(offset.partition(), Long.MAX_VALUE)))
+                .toList());
     }
 }

@@ -1,12 +1,11 @@
 package io.millrace.link.sync;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.link.Trouble;
 import java.util.EnumMap;
 import java.util.List;
@@ -39,38 +38,36 @@ public final class LinkSync {
 
     /// Creates and updates the mirrors, views and ACLs. A queue is held at the source, and the ACLs are
     /// compared, before a mirror is created.
-    public Promise<Reply<SourceSnapshot>> copyTopics(Link link) {
+    public Task<SourceSnapshot> copyTopics(Link link) {
         var taken = SourceSnapshot.take(source, link, cluster.image());
-        taken.thenAccept(reply -> noteSource(link, Replies.failureOf(reply)));
-        return Replies.then(taken, snapshot -> {
+        taken.thenAccept(reply -> noteSource(link, reply.problem()));
+        return taken.then(snapshot -> {
             var plan = new TopicPlan(link, snapshot, cluster.image());
             var topics = note(Part.EXPORTS, new ExportSync(cluster, link, snapshot).run(source, plan.topics()))
-                    .flatMap(_ -> note(Part.ACLS, AclSync.run(cluster, source, link, plan, snapshot)))
-                    .flatMap(_ -> note(
+                    .handle(_ -> note(Part.ACLS, AclSync.run(cluster, source, link, plan, snapshot)))
+                    .handle(_ -> note(
                             Part.TOPICS,
-                            Replies.then(
-                                    TopicSync.run(cluster, link, plan, snapshot),
-                                    found -> Replies.map(DeadLetterSync.run(cluster, link, snapshot), _ -> found))));
-            return Replies.map(topics, _ -> snapshot);
+                            TopicSync.run(cluster, link, plan, snapshot)
+                                    .then(found -> DeadLetterSync.run(cluster, link, snapshot)
+                                            .map(_ -> found))));
+            return topics.map(_ -> snapshot);
         });
     }
 
     /// Copies the offsets in the topics that the source still has.
-    public Promise<Reply<List<Trouble>>> copyOffsets(Link link, SourceSnapshot snapshot) {
+    public Task<List<Trouble>> copyOffsets(Link link, SourceSnapshot snapshot) {
         return note(Part.OFFSETS, offsets.run(link, snapshot));
     }
 
     /// Fails unless all offsets in these mirrors are stable, and copied.
-    public Promise<Reply<List<Trouble>>> copyLastOffsets(
-            Link link, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
+    public Task<List<Trouble>> copyLastOffsets(Link link, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
         return note(Part.OFFSETS, offsets.runLast(link, mirrors, snapshot));
     }
 
     /// Tells a Millrace source that a link is deleted.
-    public Promise<Reply<List<Trouble>>> release(Link link) {
-        return Replies.then(
-                SourceSnapshot.take(source, link.with(Link.Mode.ENDED), cluster.image()),
-                snapshot -> new ExportSync(cluster, link, snapshot).run(source, List.of()));
+    public Task<List<Trouble>> release(Link link) {
+        return SourceSnapshot.take(source, link.with(Link.Mode.ENDED), cluster.image())
+                .then(snapshot -> new ExportSync(cluster, link, snapshot).run(source, List.of()));
     }
 
     private void noteSource(Link link, String failure) {
@@ -83,12 +80,12 @@ public final class LinkSync {
         troubles.put(Part.SOURCE, List.of(new Trouble(failure, remedy)));
     }
 
-    private Promise<Reply<List<Trouble>>> note(Part part, Promise<Reply<List<Trouble>>> outcome) {
+    private Task<List<Trouble>> note(Part part, Task<List<Trouble>> outcome) {
         outcome.thenAccept(reply -> troubles.put(
                 part,
-                reply instanceof Reply.Answered<List<Trouble>> found
+                reply instanceof Result.Success<List<Trouble>> found
                         ? found.value()
-                        : List.of(Trouble.passing(Replies.failureOf(reply)))));
+                        : List.of(Trouble.passing(reply.problem()))));
         return outcome;
     }
 

@@ -5,13 +5,11 @@ import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.GroupRequests.ListedGroup;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Trouble;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,24 +43,24 @@ final class OffsetSync {
     }
 
     /// Completes with the troubles of single groups. A group or broker that fails holds up no other.
-    Promise<Reply<List<Trouble>>> run(Link link, SourceSnapshot snapshot) {
+    Task<List<Trouble>> run(Link link, SourceSnapshot snapshot) {
         var mirrors = OffsetLimits.followed(cluster.image(), link, snapshot);
         var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
         if ((mirrors.isEmpty() && shared.isEmpty())
-                || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
+                || link.spec().groups().included().isEmpty()) return Task.of(List.of());
         var kind = !shared.isEmpty() || RegionOffsets.isRegion(link, snapshot) ? Kind.BETWEEN_REGIONS : Kind.ONE_WAY;
         return OffsetLimits.find(cluster, mirrors, snapshot)
-                .flatMap(limits -> OffsetLimits.ofTopics(cluster, shared, snapshot)
-                        .flatMap(returning -> run(new Round(link, limits, returning, kind, new TreeMap<>(known)))));
+                .then(limits -> OffsetLimits.ofTopics(cluster, shared, snapshot)
+                        .then(returning -> run(new Round(link, limits, returning, kind, new TreeMap<>(known)))));
     }
 
     /// The same, but fails unless all offsets are stable and copied.
-    Promise<Reply<List<Trouble>>> runLast(Link link, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
-        if (mirrors.isEmpty() || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
+    Task<List<Trouble>> runLast(Link link, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
+        if (mirrors.isEmpty() || link.spec().groups().included().isEmpty()) return Task.of(List.of());
         return OffsetLimits.find(cluster, mirrors, snapshot)
-                .flatMap(limits -> limits.areKnown(mirrors)
+                .then(limits -> limits.areKnown(mirrors)
                         ? run(new Round(link, limits, new OffsetLimits(), Kind.FINAL, new TreeMap<>(known)))
-                        : Replies.failed("a partition has lost contact with the source"));
+                        : Task.failed("a partition has lost contact with the source"));
     }
 
     private enum Kind {
@@ -85,44 +83,43 @@ final class OffsetSync {
         }
     }
 
-    private Promise<Reply<List<Trouble>>> run(Round round) {
-        var listed = Replies.flatEach(
-                source.nodes(),
-                node -> Replies.then(GroupRequests.list(source, node), groups -> copyAll(round, groups)));
-        return Replies.then(listed, troubles -> Replies.map(copyUnlisted(round), _ -> troubles));
+    private Task<List<Trouble>> run(Round round) {
+        var listed = Task.flatCollect(
+                source.nodes(), node -> GroupRequests.list(source, node).then(groups -> copyAll(round, groups)));
+        return listed.then(troubles -> copyUnlisted(round).map(_ -> troubles));
     }
 
-    private Promise<Reply<List<Trouble>>> copyAll(Round round, List<ListedGroup> groups) {
+    private Task<List<Trouble>> copyAll(Round round, List<ListedGroup> groups) {
         groups.forEach(group -> round.unlisted().remove(group.name()));
-        return Replies.flatEach(
+        return Task.flatCollect(
                 groups.stream()
                         .filter(group -> round.link().spec().groups().matches(group.name()))
                         .toList(),
                 group -> copy(round, group));
     }
 
-    private Promise<Reply<List<Trouble>>> copyUnlisted(Round round) {
-        return Replies.flatEach(
+    private Task<List<Trouble>> copyUnlisted(Round round) {
+        return Task.flatCollect(
                 round.unlisted().entrySet(),
-                entry -> Replies.then(
-                        GroupRequests.locate(source, entry.getKey(), entry.getValue()), group -> copy(round, group)));
+                entry -> GroupRequests.locate(source, entry.getKey(), entry.getValue())
+                        .then(group -> copy(round, group)));
     }
 
-    private Promise<Reply<List<Trouble>>> copy(Round round, ListedGroup group) {
+    private Task<List<Trouble>> copy(Round round, ListedGroup group) {
         boolean isLast =
                 round.isFinal() || (group.isShareGroup() && round.link().mode() == Link.Mode.ENDED);
-        return Replies.then(GroupRequests.offsets(source, group, round::covers, isLast), offsets -> {
+        return GroupRequests.offsets(source, group, round::covers, isLast).then(offsets -> {
             if (offsets.isEmpty()) {
-                if (round.isFinal()) return Replies.answered(List.of());
+                if (round.isFinal()) return Task.of(List.of());
                 forget(group.name());
                 return troubleWithoutOffsets(round.link(), group);
             }
             known.put(group.name(), group.isShareGroup());
-            return Replies.then(write(round, group, offsets), isCopied -> troubleOf(round, group, isCopied));
+            return write(round, group, offsets).then(isCopied -> troubleOf(round, group, isCopied));
         });
     }
 
-    private Promise<Reply<Boolean>> write(Round round, ListedGroup group, List<GroupOffset> offsets) {
+    private Task<Boolean> write(Round round, ListedGroup group, List<GroupOffset> offsets) {
         var name = group.name();
         var mirrored = round.limits().translate(offsets);
         var returning = round.returning().translate(offsets);
@@ -134,10 +131,9 @@ final class OffsetSync {
         if (round.link().spec().prefix().isEmpty()
                 && offsets.stream()
                         .noneMatch(offset ->
-                                round.limits().covers(offset.partition().topic()))) return Replies.answered(true);
-        return Replies.then(
-                regions.advanced(name, returning),
-                advanced -> shareGroups.copy(
+                                round.limits().covers(offset.partition().topic()))) return Task.of(true);
+        return regions.advanced(name, returning)
+                .then(advanced -> shareGroups.copy(
                         round.link(),
                         name,
                         Stream.concat(withoutSettled(name, mirrored).stream(), advanced.stream())
@@ -171,33 +167,30 @@ final class OffsetSync {
 
     /// The gate cannot keep members from joining at the source later. A group with offsets in other topics is
     /// only a namesake.
-    private Promise<Reply<List<Trouble>>> troubleWithoutOffsets(Link link, ListedGroup group) {
-        if (!link.spec().prefix().isEmpty()) return Replies.answered(List.of());
-        var runsThere = Replies.then(
-                GroupRequests.hasMembers(source, group),
-                hasMembers -> hasMembers
-                        ? Replies.map(GroupRequests.offsets(source, group, _ -> true, false), List::isEmpty)
-                        : Replies.answered(false));
-        var runsTwice = Replies.then(
-                runsThere,
-                isThere -> isThere ? GroupRequests.hasMembers(cluster, group.name()) : Replies.answered(false));
+    private Task<List<Trouble>> troubleWithoutOffsets(Link link, ListedGroup group) {
+        if (!link.spec().prefix().isEmpty()) return Task.of(List.of());
+        var runsThere = GroupRequests.hasMembers(source, group)
+                .then(hasMembers -> hasMembers
+                        ? GroupRequests.offsets(source, group, _ -> true, false).map(List::isEmpty)
+                        : Task.of(false));
+        var runsTwice =
+                runsThere.then(isThere -> isThere ? GroupRequests.hasMembers(cluster, group.name()) : Task.of(false));
         var trouble = new Trouble(
                 "group " + SourceText.excerpt(group.name()) + " has members in both clusters",
                 "stop them in one; " + GroupHandover.exclusion(link, group.name()));
-        return Replies.map(runsTwice, isTwice -> isTwice ? List.of(trouble) : List.of());
+        return runsTwice.map(isTwice -> isTwice ? List.of(trouble) : List.of());
     }
 
     /// With a prefix, groups of the same name normally run in both clusters.
-    private Promise<Reply<List<Trouble>>> troubleOf(Round round, ListedGroup group, boolean isCopied) {
+    private Task<List<Trouble>> troubleOf(Round round, ListedGroup group, boolean isCopied) {
         boolean isCutOver = round.isFinal() || round.link().mode() == Link.Mode.ENDED;
-        if (!round.link().spec().prefix().isEmpty() || (isCopied && !isCutOver)) return Replies.answered(List.of());
+        if (!round.link().spec().prefix().isEmpty() || (isCopied && !isCutOver)) return Task.of(List.of());
         var name = SourceText.excerpt(group.name());
         var trouble = isCopied || round.link().mode() == Link.Mode.ENDED
                 ? new Trouble("group " + name + " still has members at the source", "stop them, then start them here")
                 : new Trouble(
                         "group " + name + " runs at the source, but has offsets of its own here, which are kept",
                         "if it was only tried out here, type `millrace group delete " + name + "`");
-        return Replies.map(
-                GroupRequests.hasMembers(source, group), hasMembers -> hasMembers ? List.of(trouble) : List.of());
+        return GroupRequests.hasMembers(source, group).map(hasMembers -> hasMembers ? List.of(trouble) : List.of());
     }
 }

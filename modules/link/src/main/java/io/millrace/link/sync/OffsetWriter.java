@@ -1,12 +1,11 @@
 package io.millrace.link.sync;
 
 import io.millrace.coordinator.group.offset.CopiedOffsetRules;
+import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.wire.SkippedEndField;
 import java.util.List;
@@ -36,8 +35,7 @@ public final class OffsetWriter {
     private OffsetWriter() {}
 
     /// @param mark [CommittedOffset#COPIED], [CommittedOffset#MOVED_ON] or [CommittedOffset#HANDED_TO_LINK]
-    public static Promise<Reply<Boolean>> commit(
-            LocalCluster cluster, String group, List<GroupOffset> offsets, int mark) {
+    public static Task<Boolean> commit(LocalCluster cluster, String group, List<GroupOffset> offsets, int mark) {
         return write(cluster, group, offsets, (node, some) -> {
             var request = new OffsetCommitRequestData().setGroupId(group);
             byTopic(some)
@@ -52,11 +50,9 @@ public final class OffsetWriter {
                                                     .setCommittedLeaderEpoch(mark)
                                                     .setCommittedMetadata(offset.metadata()))
                                             .toList())));
-            return Replies.map(
-                    cluster.send(
-                            node,
-                            new Call<>(ApiKeys.OFFSET_COMMIT, 9, 9, _ -> request, OffsetCommitResponseData.class)),
-                    response -> response.topics().stream()
+            return cluster.send(
+                            node, new Call<>(ApiKeys.OFFSET_COMMIT, 9, 9, _ -> request, OffsetCommitResponseData.class))
+                    .map(response -> response.topics().stream()
                             .flatMap(topic -> topic.partitions().stream())
                             .map(partition -> partition.errorCode())
                             .toList());
@@ -65,8 +61,7 @@ public final class OffsetWriter {
 
     /// Has no effect while the share group has members. An offset with a state is added to the stored state,
     /// and any other offset replaces that.
-    public static Promise<Reply<Boolean>> setStartOffsets(
-            LocalCluster cluster, String group, List<GroupOffset> offsets) {
+    public static Task<Boolean> setStartOffsets(LocalCluster cluster, String group, List<GroupOffset> offsets) {
         return write(cluster, group, offsets, (node, some) -> {
             var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
             byTopic(some)
@@ -76,16 +71,15 @@ public final class OffsetWriter {
                                     .setPartitions(ofTopic.stream()
                                             .map(OffsetWriter::startOffset)
                                             .toList())));
-            return Replies.map(
-                    cluster.send(
+            return cluster.send(
                             node,
                             new Call<>(
                                     ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                                     0,
                                     0,
                                     _ -> request,
-                                    AlterShareGroupOffsetsResponseData.class)),
-                    response -> Stream.concat(
+                                    AlterShareGroupOffsetsResponseData.class))
+                    .map(response -> Stream.concat(
                                     Stream.of(response.errorCode()),
                                     response.responses().stream()
                                             .flatMap(topic -> topic.partitions().stream())
@@ -101,24 +95,24 @@ public final class OffsetWriter {
         return ShareStateField.with(offset.state(), SkippedEndField.with(offset.skippedEnd(), partition));
     }
 
-    private static Promise<Reply<Boolean>> write(
+    private static Task<Boolean> write(
             LocalCluster cluster,
             String group,
             List<GroupOffset> offsets,
-            BiFunction<Integer, List<GroupOffset>, Promise<Reply<List<Short>>>> send) {
-        if (offsets.isEmpty()) return Replies.answered(true);
-        var codes = Replies.then(
-                cluster.coordinatorOf(group),
-                node -> Replies.flatEach(Replies.chunks(offsets, OFFSETS_PER_REQUEST), some -> send.apply(node, some)));
-        return Replies.then(codes, all -> {
+            BiFunction<Integer, List<GroupOffset>, Task<List<Short>>> send) {
+        if (offsets.isEmpty()) return Task.of(true);
+        var codes = cluster.coordinatorOf(group)
+                .then(node ->
+                        Task.flatCollect(Brokers.chunks(offsets, OFFSETS_PER_REQUEST), some -> send.apply(node, some)));
+        return codes.then(all -> {
             var errors = all.stream()
                     .map(Errors::forCode)
                     .filter(code -> code != Errors.NONE)
                     .toList();
             var failure = errors.stream().filter(code -> !isOwnedHere(code)).findFirst();
             return failure.isEmpty()
-                    ? Replies.answered(errors.isEmpty())
-                    : Replies.failed("the offsets of group %s cannot be stored: %s".formatted(group, failure.get()));
+                    ? Task.of(errors.isEmpty())
+                    : Task.failed("the offsets of group %s cannot be stored: %s".formatted(group, failure.get()));
         });
     }
 

@@ -4,13 +4,11 @@ import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Topic;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,10 +74,10 @@ final class RegionOffsets {
     ///
     /// @param mirrored  in the mirrors of the link
     /// @param returning in the [#sharedTopics]
-    Promise<Reply<Boolean>> commit(String group, List<GroupOffset> mirrored, List<GroupOffset> returning) {
+    Task<Boolean> commit(String group, List<GroupOffset> mirrored, List<GroupOffset> returning) {
         var offsets = Stream.concat(mirrored.stream(), returning.stream()).toList();
         boolean mayReplace = cluster.image().level().includes(ClusterLevel.COMPLETE_CUTOVERS);
-        return Replies.then(localOffsets(group, false, offsets), local -> {
+        return localOffsets(group, false, offsets).then(local -> {
             var newer = new ArrayList<GroupOffset>();
             var others = new ArrayList<GroupOffset>();
             for (var offset : mirrored) if (!offset.isOwn()) others.add(offset);
@@ -89,18 +87,17 @@ final class RegionOffsets {
                 if (mayReplace && replaces(group, offset, here)) newer.add(offset);
                 else others.add(offset);
             }
-            var written = Replies.then(
-                    OffsetWriter.commit(cluster, group, newer, CommittedOffset.MOVED_ON),
-                    _ -> OffsetWriter.commit(cluster, group, others, CommittedOffset.COPIED));
-            return Replies.then(written, isCopied -> Replies.map(localOffsets(group, false, offsets), _ -> isCopied));
+            var written = OffsetWriter.commit(cluster, group, newer, CommittedOffset.MOVED_ON)
+                    .then(_ -> OffsetWriter.commit(cluster, group, others, CommittedOffset.COPIED));
+            return written.then(isCopied -> localOffsets(group, false, offsets).map(_ -> isCopied));
         });
     }
 
     /// Whether [#commit] would replace a local commit.
-    Promise<Reply<Boolean>> wouldReplace(String group, List<GroupOffset> offsets) {
-        return Replies.map(
-                localOffsets(group, false, offsets),
-                local -> offsets.stream().anyMatch(offset -> replaces(group, offset, local.get(offset.partition()))));
+    Task<Boolean> wouldReplace(String group, List<GroupOffset> offsets) {
+        return localOffsets(group, false, offsets)
+                .map(local ->
+                        offsets.stream().anyMatch(offset -> replaces(group, offset, local.get(offset.partition()))));
     }
 
     private boolean replaces(String group, GroupOffset there, @Nullable GroupOffset here) {
@@ -109,10 +106,9 @@ final class RegionOffsets {
 
     /// The start offsets of a share group that flow back. They do not say whether they are copies, so none may go
     /// backwards. Nor may it pass records that the group has only skipped at the source.
-    Promise<Reply<List<GroupOffset>>> advanced(String group, List<GroupOffset> offsets) {
-        return Replies.map(
-                localOffsets(group, true, offsets),
-                local -> offsets.stream()
+    Task<List<GroupOffset>> advanced(String group, List<GroupOffset> offsets) {
+        return localOffsets(group, true, offsets)
+                .map(local -> offsets.stream()
                         .filter(offset -> {
                             var here = local.get(offset.partition());
                             return here == null
@@ -129,10 +125,10 @@ final class RegionOffsets {
     }
 
     /// Also notes which of them agree with the offsets of the source.
-    private Promise<Reply<Map<TopicPartition, GroupOffset>>> localOffsets(
+    private Task<Map<TopicPartition, GroupOffset>> localOffsets(
             String group, boolean isShareGroup, List<GroupOffset> ofSource) {
-        if (ofSource.isEmpty()) return Replies.answered(Map.of());
-        return Replies.map(GroupRequests.offsets(cluster, group, isShareGroup), local -> {
+        if (ofSource.isEmpty()) return Task.of(Map.of());
+        return GroupRequests.offsets(cluster, group, isShareGroup).map(local -> {
             for (var offset : ofSource) {
                 var here = local.get(offset.partition());
                 if (here != null && here.offset() == offset.offset())

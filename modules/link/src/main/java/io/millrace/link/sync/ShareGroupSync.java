@@ -8,15 +8,13 @@ import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.ConfigCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,17 +39,16 @@ final class ShareGroupSync {
     }
 
     /// See [OffsetWriter].
-    Promise<Reply<Boolean>> copy(Link link, String group, List<GroupOffset> offsets) {
+    Task<Boolean> copy(Link link, String group, List<GroupOffset> offsets) {
         // The settings come first: while the source is asked for them, the group may advance here.
-        var located = Replies.then(
-                copySettings(link, group),
-                _ -> cluster.createInternal(TopicNameRules.SHARE_GROUP_STATE)
-                        .flatMap(_ -> GroupRequests.locate(cluster, group, true)));
-        var current = Replies.then(located, local -> GroupRequests.offsets(cluster, local, _ -> true, false));
-        return Replies.then(current, local -> write(group, offsets, local));
+        var located = copySettings(link, group)
+                .then(_ -> cluster.createInternal(TopicNameRules.SHARE_GROUP_STATE)
+                        .then(_ -> GroupRequests.locate(cluster, group, true)));
+        var current = located.then(local -> GroupRequests.offsets(cluster, local, _ -> true, false));
+        return current.then(local -> write(group, offsets, local));
     }
 
-    private Promise<Reply<Boolean>> write(String group, List<GroupOffset> offsets, List<GroupOffset> local) {
+    private Task<Boolean> write(String group, List<GroupOffset> offsets, List<GroupOffset> local) {
         var starts = new HashMap<TopicPartition, Long>();
         for (var offset : local) starts.put(offset.partition(), offset.offset());
         var last = copied.computeIfAbsent(group, _ -> new HashMap<>());
@@ -64,7 +61,7 @@ final class ShareGroupSync {
                 changed.add(offset.with(null));
             else if (addition.end() > start) changed.add(addition);
         }
-        return Replies.map(OffsetWriter.setStartOffsets(cluster, group, changed), isWritten -> {
+        return OffsetWriter.setStartOffsets(cluster, group, changed).map(isWritten -> {
             if (isWritten) changed.forEach(offset -> last.put(offset.partition(), offset.offset()));
             return isWritten;
         });
@@ -81,10 +78,10 @@ final class ShareGroupSync {
 
     /// With a prefix, the group may run in both clusters, so only the settings that it lacks here are copied. A
     /// value that this cluster refuses is left out.
-    private Promise<Reply<Boolean>> copySettings(Link link, String group) {
-        if (link.mode() == Link.Mode.ENDED) return Replies.answered(true);
-        return Replies.then(
-                SourceSnapshot.describeConfigs(source, ConfigResource.Kind.GROUP, List.of(group)), results -> {
+    private Task<Boolean> copySettings(Link link, String group) {
+        if (link.mode() == Link.Mode.ENDED) return Task.of(true);
+        return SourceSnapshot.describeConfigs(source, ConfigResource.Kind.GROUP, List.of(group))
+                .then(results -> {
                     var resource = ConfigResource.group(group);
                     var own = cluster.image().config(resource);
                     var edits = results.stream()
@@ -98,12 +95,11 @@ final class ShareGroupSync {
                             .map(entry ->
                                     new ConfigCommand.ConfigEdit(entry.name(), ConfigCommand.Op.SET, entry.value()))
                             .toList();
-                    return Replies.map(
-                            Replies.each(
+                    return Task.collect(
                                     edits,
                                     edit -> cluster.change(new ConfigCommand.AlterConfigs(
-                                            List.of(new ConfigCommand.ConfigEdits(resource, List.of(edit))), false))),
-                            _ -> true);
+                                            List.of(new ConfigCommand.ConfigEdits(resource, List.of(edit))), false)))
+                            .map(_ -> true);
                 });
     }
 

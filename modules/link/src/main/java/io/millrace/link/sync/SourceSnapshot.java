@@ -1,20 +1,19 @@
 package io.millrace.link.sync;
 
 import io.millrace.config.ViewSettings;
+import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.LinkQueries;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.SourceMetadata;
 import io.millrace.link.cluster.SourceMetadata.SourceTopic;
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.TopicView;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import java.util.List;
 import java.util.Map;
@@ -39,18 +38,14 @@ public record SourceSnapshot(
     /// The topics are listed before the report is made, so no mirror of the source passes for an ordinary topic.
     /// They are listed again after the settings, so no settings of a new topic pass for those of its deleted
     /// namesake.
-    public static Promise<Reply<SourceSnapshot>> take(SourceCluster source, Link link, ClusterImage image) {
-        return Replies.then(
-                source.metadata(null),
-                metadata -> Replies.then(LinkQueries.describeSource(source, link.id()), described -> {
+    public static Task<SourceSnapshot> take(SourceCluster source, Link link, ClusterImage image) {
+        return source.metadata(null)
+                .then(metadata -> LinkQueries.describeSource(source, link.id()).then(described -> {
                     var report = described.orElse(LinkReport.Source.EMPTY);
-                    var chunks = Replies.chunks(relevantTopics(metadata, report, link, image), TOPICS_PER_REQUEST);
-                    return Replies.then(
-                            Replies.flatEach(
-                                    chunks, names -> describeConfigs(source, ConfigResource.Kind.TOPIC, names)),
-                            results -> Replies.map(
-                                    source.metadata(null),
-                                    later -> new SourceSnapshot(
+                    var chunks = Brokers.chunks(relevantTopics(metadata, report, link, image), TOPICS_PER_REQUEST);
+                    return Task.flatCollect(chunks, names -> describeConfigs(source, ConfigResource.Kind.TOPIC, names))
+                            .then(results -> source.metadata(null)
+                                    .map(later -> new SourceSnapshot(
                                             metadata,
                                             report,
                                             described.isPresent(),
@@ -83,7 +78,7 @@ public record SourceSnapshot(
         return settings;
     }
 
-    public static Promise<Reply<List<DescribeConfigsResult>>> describeConfigs(
+    public static Task<List<DescribeConfigsResult>> describeConfigs(
             SourceCluster source, ConfigResource.Kind kind, List<String> names) {
         var request = new DescribeConfigsRequestData()
                 .setResources(names.stream()
@@ -92,10 +87,9 @@ public record SourceSnapshot(
                                 .setResourceName(name)
                                 .setConfigurationKeys(null))
                         .toList());
-        return Replies.map(
-                source.sendToAny(
-                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class)),
-                DescribeConfigsResponseData::results);
+        return source.sendToAny(
+                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class))
+                .map(DescribeConfigsResponseData::results);
     }
 
     /// Whether the source has a view of the same name, topic and filter.

@@ -3,12 +3,11 @@ package io.millrace.link.sync;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
-import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,24 +24,24 @@ record TableCatchUp(LocalCluster cluster, SourceCluster source, SourceSnapshot s
     private static final int MAX_POLLS = 15;
 
     /// Completes with whether they have caught up.
-    Promise<Reply<Boolean>> run(TopicPlan plan) {
+    Task<Boolean> run(TopicPlan plan) {
         var tables = plan.topics().stream()
                 .filter(topic -> topic.settings().isCompacted())
                 .toList();
         var mirrors = tables.stream()
                 .flatMap(topic -> Stream.ofNullable(topic.mirror()))
                 .toList();
-        if (mirrors.size() < tables.size()) return Replies.answered(false);
+        if (mirrors.size() < tables.size()) return Task.of(false);
         var ids = new LinkedHashMap<PartitionAddress, PartitionId>();
         for (var mirror : mirrors)
             for (var address :
                     snapshot.metadata().find(mirror.origin()).orElseThrow().partitions())
                 ids.put(address, new PartitionId(mirror.id(), address.index()));
-        return Replies.then(
-                PartitionRequests.offsets(source, List.copyOf(ids.keySet()), PartitionRequests.LATEST), found -> {
+        return PartitionRequests.offsets(source, List.copyOf(ids.keySet()), PartitionRequests.LATEST)
+                .then(found -> {
                     var ends = new HashMap<PartitionId, Long>();
                     ids.forEach((address, id) -> ends.put(id, found.getOrDefault(address.name(), 0L)));
-                    return await(MirroredTopic.ids(mirrors), ends, MAX_POLLS).map(Reply::of);
+                    return await(MirroredTopic.ids(mirrors), ends, MAX_POLLS).asTask();
                 });
     }
 

@@ -3,8 +3,6 @@ package io.millrace.link.sync;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.Replies;
-import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.ConfigCommand;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
@@ -13,7 +11,7 @@ import io.millrace.metadata.controller.MirrorSettings;
 import io.millrace.metadata.controller.TopicCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.link.Trouble;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +28,7 @@ final class TopicSync {
     private TopicSync() {}
 
     /// Completes with the troubles of single topics and views.
-    static Promise<Reply<List<Trouble>>> run(LocalCluster cluster, Link link, TopicPlan plan, SourceSnapshot source) {
+    static Task<List<Trouble>> run(LocalCluster cluster, Link link, TopicPlan plan, SourceSnapshot source) {
         var changed = plan.topics().stream()
                 .filter(topic -> differs(topic, cluster.image()))
                 .map(topic -> new LinkCommand.SourceTopic(
@@ -42,16 +40,13 @@ final class TopicSync {
                         topic.partitions(),
                         topic.settings().followed()))
                 .toList();
-        var topics = Replies.flatEach(
+        var topics = Task.flatCollect(
                 commands(changed),
                 some -> submit(cluster, new LinkCommand.FollowSource(link.id(), some, cluster.creationDefaults())));
-        return Replies.then(
-                topics,
-                ofTopics -> Replies.map(
-                        Replies.flatEach(plan.views(), view -> follow(cluster, link, view, source)),
-                        ofViews -> Stream.of(plan.troubles(), ofTopics, ofViews)
-                                .flatMap(List::stream)
-                                .toList()));
+        return topics.then(ofTopics -> Task.flatCollect(plan.views(), view -> follow(cluster, link, view, source))
+                .map(ofViews -> Stream.of(plan.troubles(), ofTopics, ofViews)
+                        .flatMap(List::stream)
+                        .toList()));
     }
 
     private static boolean differs(TopicPlan.CopiedTopic topic, ClusterImage image) {
@@ -79,18 +74,17 @@ final class TopicSync {
     }
 
     /// A view that was created again with another filter is created again here.
-    private static Promise<Reply<List<Trouble>>> follow(
+    private static Task<List<Trouble>> follow(
             LocalCluster cluster, Link link, TopicPlan.CopiedView view, SourceSnapshot source) {
         var existing = cluster.image().view(view.name()).orElse(null);
         if (existing == null) return create(cluster, link, view, source);
-        if (view.isSameAs(existing, cluster.image()) || !link.owns(existing.id())) return Replies.answered(List.of());
-        return Replies.then(
-                cluster.change(new TopicCommand.DeleteTopics(List.of(new TopicCommand.TopicRef.ById(existing.id())))),
-                _ -> create(cluster, link, view, source));
+        if (view.isSameAs(existing, cluster.image()) || !link.owns(existing.id())) return Task.of(List.of());
+        return cluster.change(new TopicCommand.DeleteTopics(List.of(new TopicCommand.TopicRef.ById(existing.id()))))
+                .then(_ -> create(cluster, link, view, source));
     }
 
     /// The view keeps its creator, on whose rights those of its readers depend.
-    private static Promise<Reply<List<Trouble>>> create(
+    private static Task<List<Trouble>> create(
             LocalCluster cluster, Link link, TopicPlan.CopiedView view, SourceSnapshot source) {
         var definition = List.of(
                 new ConfigCommand.ConfigEntry(ViewSettings.SOURCE.name(), view.topic()),
@@ -105,10 +99,9 @@ final class TopicSync {
         return submit(cluster, new TopicCommand.CreateTopics(List.of(requested), cluster.creationDefaults(), 0, false));
     }
 
-    private static Promise<Reply<List<Trouble>>> submit(LocalCluster cluster, ControllerCommand command) {
-        return Replies.map(
-                cluster.change(command),
-                response -> ((ControllerResponse.TopicsCreated) response)
+    private static Task<List<Trouble>> submit(LocalCluster cluster, ControllerCommand command) {
+        return cluster.change(command)
+                .map(response -> ((ControllerResponse.TopicsCreated) response)
                         .topics().stream()
                                 .filter(topic -> topic.code() != Errors.NONE)
                                 .map(topic -> Trouble.passing(

@@ -3,8 +3,8 @@ package io.millrace.link.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.util.List;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
@@ -25,7 +25,7 @@ class GroupRequestsTest {
         }
 
         @Override
-        public <R extends ApiMessage> Promise<Reply<R>> send(int node, Call<R> call) {
+        public <R extends ApiMessage> Task<R> send(int node, Call<R> call) {
             ApiMessage response = call.api() == ApiKeys.LIST_GROUPS
                     ? new ListGroupsResponseData()
                             .setGroups(List.of(new ListedGroup()
@@ -33,24 +33,26 @@ class GroupRequestsTest {
                                     .setGroupType("streams")
                                     .setGroupState(state)))
                     : new DescribeGroupsResponseData().setGroups(List.of(new DescribedGroup().setGroupState("Dead")));
-            return Replies.answered(call.responseType().cast(response));
+            return Task.of(call.responseType().cast(response));
         }
 
         @Override
-        public Promise<Reply<Integer>> coordinatorOf(String group) {
-            return Replies.answered(1);
+        public Task<Integer> coordinatorOf(String group) {
+            return Task.of(1);
         }
 
-        Reply<Boolean> hasMembers(String name) {
-            return Replies.then(GroupRequests.locate(this, name, false), group -> GroupRequests.hasMembers(this, group))
+        Result<Boolean> hasMembers(String name) {
+            return GroupRequests.locate(this, name, false)
+                    .then(group -> GroupRequests.hasMembers(this, group))
+                    .result()
                     .value();
         }
     }
 
     @Test
     void membersAreFoundInAGroupThatIsNotClassicAndKnownOnlyByName() {
-        assertEquals(new Reply.Answered<>(true), new StreamsSource("Stable").hasMembers("app"));
-        assertEquals(new Reply.Answered<>(false), new StreamsSource("Empty").hasMembers("app"));
-        assertEquals(new Reply.Answered<>(false), new StreamsSource("Stable").hasMembers("deleted"));
+        assertEquals(new Result.Success<>(true), new StreamsSource("Stable").hasMembers("app"));
+        assertEquals(new Result.Success<>(false), new StreamsSource("Empty").hasMembers("app"));
+        assertEquals(new Result.Success<>(false), new StreamsSource("Stable").hasMembers("deleted"));
     }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.link.connection.Call;
-import io.millrace.link.connection.Reply;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -25,14 +25,14 @@ class PartitionRequestsTest {
     private record ColdSource(List<Long> awaited) implements Brokers {
 
         @Override
-        public <R extends ApiMessage> Promise<Reply<R>> send(int node, Call<R> call) {
+        public <R extends ApiMessage> Task<R> send(int node, Call<R> call) {
             var fetch = (FetchRequestData) call.request().apply(call.maxVersion());
             long offset = fetch.topics().getFirst().partitions().getFirst().fetchOffset();
             var partition = new FetchResponseData.PartitionData().setHighWatermark(LOG_END);
             if (offset > LOG_END) partition.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
             else if (fetch.maxWaitMs() > 0) awaited.add(offset);
             var topic = new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition));
-            return Replies.answered(call.responseType().cast(new FetchResponseData().setResponses(List.of(topic))));
+            return Task.of(call.responseType().cast(new FetchResponseData().setResponses(List.of(topic))));
         }
 
         @Override
@@ -41,8 +41,8 @@ class PartitionRequestsTest {
         }
 
         @Override
-        public Promise<Reply<Integer>> coordinatorOf(String group) {
-            return Replies.answered(1);
+        public Task<Integer> coordinatorOf(String group) {
+            return Task.of(1);
         }
     }
 
@@ -52,8 +52,8 @@ class PartitionRequestsTest {
         var address = new PartitionAddress("orders", Uuid.ZERO_UUID, 0, 1, 0);
         for (long end = LOG_END; end <= LOG_END + 2; end++)
             assertInstanceOf(
-                    Reply.Answered.class,
-                    PartitionRequests.readBefore(source, address, end).value());
+                    Result.Success.class,
+                    PartitionRequests.readBefore(source, address, end).result().value());
         assertEquals(List.of(LOG_END - 1), source.awaited());
     }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.model.Result;
 import io.millrace.model.link.NamePatterns;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -253,7 +254,7 @@ class BrokerLoginTest {
         return (SASL + "&" + client.replace("URL", "http://127.0.0.1:" + providerPort)).split("&");
     }
 
-    private CompletableFuture<Reply<MetadataResponseData>> ask(String mechanism) throws IOException {
+    private CompletableFuture<Result<MetadataResponseData>> ask(String mechanism) throws IOException {
         source.open(SASL, JAAS, "sasl.mechanism=" + mechanism);
         return source.ask();
     }

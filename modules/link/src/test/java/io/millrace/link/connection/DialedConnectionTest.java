@@ -4,9 +4,10 @@ import static io.millrace.link.connection.SourceFixture.TIMEOUT_MS;
 import static io.millrace.link.connection.SourceFixture.assertFails;
 import static io.millrace.link.connection.SourceFixture.assertServed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -85,8 +86,7 @@ class DialedConnectionTest {
         broker.answer(broker.expect(ApiKeys.API_VERSIONS), MockBroker.versions(3));
         broker.serve();
         assertServed(supported);
-        for (var reply : unsupported)
-            assertTrue(assertInstanceOf(Reply.Failed.class, reply.join()).isUnsupported());
+        for (var reply : unsupported) assertTrue(reply.join().hasFailed(Failure.Kind.UNSUPPORTED));
     }
 
     @Test
@@ -103,7 +103,7 @@ class DialedConnectionTest {
         for (int i = 0; i < requests.size(); i++) {
             var response = new MetadataResponseData().setControllerId(i);
             broker.answer(requests.get(i), response);
-            assertEquals(Reply.of(response), replies.get(i).join());
+            assertEquals(Result.of(response), replies.get(i).join());
             broker.expect(ApiKeys.METADATA);
         }
     }
@@ -210,7 +210,7 @@ class DialedConnectionTest {
                         .setTopic("a")
                         .setPartitions(List.of(partition))));
         var call = new Call<>(ApiKeys.FETCH, 4, 12, _ -> new FetchRequestData(), FetchResponseData.class);
-        var isEqual = source.send(call, TIMEOUT_MS).thenApply(Reply.of(response)::equals);
+        var isEqual = source.send(call, TIMEOUT_MS).thenApply(Result.of(response)::equals);
         var broker = source.accept().greet();
         broker.answer(broker.expect(ApiKeys.FETCH), response);
         assertTrue(isEqual.join());

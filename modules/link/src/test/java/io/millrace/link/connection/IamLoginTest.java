@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.client.link.JaasOptions;
 import io.millrace.link.connection.iam.AwsKeys;
+import io.millrace.model.Result;
 import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.SourceConfig;
 import java.io.IOException;
@@ -141,7 +142,7 @@ class IamLoginTest {
     }
 
     /// For a login that must end before it sends a signature.
-    private CompletableFuture<Reply<MetadataResponseData>> shakeHands() throws IOException {
+    private CompletableFuture<Result<MetadataResponseData>> shakeHands() throws IOException {
         var reply = source.ask();
         var broker = source.accept().greet();
         broker.answer(broker.expect(ApiKeys.SASL_HANDSHAKE), new SaslHandshakeResponseData());
@@ -149,7 +150,7 @@ class IamLoginTest {
         return reply;
     }
 
-    private CompletableFuture<Reply<MetadataResponseData>> logIn(AwsKeys accepted) throws Exception {
+    private CompletableFuture<Result<MetadataResponseData>> logIn(AwsKeys accepted) throws Exception {
         var reply = source.ask();
         var broker = source.accept().greet();
         var login = BrokerLoginTest.handshake(broker);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
 import io.millrace.model.Clock;
+import io.millrace.model.Result;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
@@ -92,15 +93,16 @@ final class SourceFixture implements AfterEachCallback {
         return new MockBroker(socket);
     }
 
-    CompletableFuture<Reply<MetadataResponseData>> ask() {
+    CompletableFuture<Result<MetadataResponseData>> ask() {
         return send(METADATA, TIMEOUT_MS);
     }
 
-    <R extends ApiMessage> CompletableFuture<Reply<R>> send(Call<R> call, long timeoutMs) {
-        var reply = new CompletableFuture<Reply<R>>();
+    <R extends ApiMessage> CompletableFuture<Result<R>> send(Call<R> call, long timeoutMs) {
+        var reply = new CompletableFuture<Result<R>>();
         onLoop(opened -> {
             var promise = opened.send(call, Duration.ofMillis(timeoutMs));
-            if (promise.isDone()) reply.completeExceptionally(new AssertionError("complete before send() returned"));
+            if (promise.result().isDone())
+                reply.completeExceptionally(new AssertionError("complete before send() returned"));
             promise.thenAccept(reply::complete);
         });
         return reply.orTimeout(2L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
@@ -116,12 +118,12 @@ final class SourceFixture implements AfterEachCallback {
         onLoop(_ -> {});
     }
 
-    static void assertServed(CompletableFuture<Reply<MetadataResponseData>> reply) {
-        assertEquals(Reply.of(new MetadataResponseData().setClusterId("source")), reply.join());
+    static void assertServed(CompletableFuture<Result<MetadataResponseData>> reply) {
+        assertEquals(Result.of(new MetadataResponseData().setClusterId("source")), reply.join());
     }
 
-    static void assertFails(CompletableFuture<? extends Reply<?>> reply, String... parts) {
-        var reason = assertInstanceOf(Reply.Failed.class, reply.join()).reason();
+    static void assertFails(CompletableFuture<? extends Result<?>> reply, String... parts) {
+        var reason = assertInstanceOf(Result.Failed.class, reply.join()).problem();
         for (var part : parts) assertTrue(reason.contains(part), reason);
     }
 

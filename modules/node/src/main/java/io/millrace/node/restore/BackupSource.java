@@ -3,12 +3,13 @@ package io.millrace.node.restore;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.model.Clock;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.node.startup.StartupException;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.ObjectStores;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.FileThread;
@@ -77,7 +78,7 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /// The owner of the store, and its backups.
-    public StoreResult<StoredBackups.Contents> contents() throws InterruptedException {
+    public Result<StoredBackups.Contents> contents() throws InterruptedException {
         return attempt(stored::allContents);
     }
 
@@ -162,24 +163,24 @@ public final class BackupSource implements AutoCloseable {
     /// Makes a cluster the owner of the store.
     void takeOver(String clusterId) throws StartupException, InterruptedException {
         var owner = attempt(() -> stored.setOwner(clusterId));
-        if (owner instanceof StoreResult.Failed<String>(var failure))
+        if (owner instanceof Result.Failed<String>(var failure))
             throw StartupException.of("cannot take the object store %s over: %s. Then repeat this command"
                     .formatted(location(), failure.message()));
-        if (!owner.equals(StoreResult.of(clusterId)))
+        if (!owner.equals(Result.of(clusterId)))
             throw StartupException.of(
                     "another machine is restoring from %s too: empty the data directory here, and start with --join"
                             .formatted(location()));
     }
 
     /// The owner of the store, or why it is not known within `timeout`.
-    StoreResult<String> owner(Duration timeout) throws InterruptedException {
+    Result<String> owner(Duration timeout) throws InterruptedException {
         var owner = stored.owner();
-        while (!owner.isDone()) {
+        while (!owner.result().isDone()) {
             var completion = completions.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            if (completion == null) return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, "it does not respond");
+            if (completion == null) return Result.failed(Failure.Kind.UNAVAILABLE, "it does not respond");
             completion.run();
         }
-        return owner.value();
+        return owner.result().value();
     }
 
     RestorePlan plan(Backup backup, boolean isReadOnly) throws StartupException, InterruptedException {
@@ -190,18 +191,17 @@ public final class BackupSource implements AutoCloseable {
         require(() -> plan.write(clusterId));
     }
 
-    private <T> T require(Supplier<Promise<StoreResult<T>>> request) throws StartupException, InterruptedException {
+    private <T> T require(Supplier<Task<T>> request) throws StartupException, InterruptedException {
         return switch (attempt(request)) {
-            case StoreResult.Success<T>(var value) -> value;
-            case StoreResult.Failed<T>(var failure) -> throw failure(failure.message());
+            case Result.Success<T>(var value) -> value;
+            case Result.Failed<T>(var failure) -> throw failure(failure.message());
         };
     }
 
-    private <T> StoreResult<T> attempt(Supplier<Promise<StoreResult<T>>> request) throws InterruptedException {
+    private <T> Result<T> attempt(Supplier<Task<T>> request) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
-            var result = await(request.get());
-            boolean mayPass =
-                    result instanceof StoreResult.Failed<T>(var failure) && failure.kind() != StoreFailure.Kind.REFUSED;
+            var result = await(request.get().result());
+            boolean mayPass = result instanceof Result.Failed<T>(var failure) && failure.kind() != Failure.Kind.REFUSED;
             if (!mayPass || attempt == MAX_ATTEMPTS) return result;
             pause.sleep(RETRY_DELAY);
         }

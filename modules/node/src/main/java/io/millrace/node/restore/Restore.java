@@ -10,13 +10,13 @@ import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.RestoredMetadata;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.model.Clock;
+import io.millrace.model.Result;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.BlockingLoopCall;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.TieringRuntime;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.StoredBackups;
@@ -150,14 +150,14 @@ public final class Restore implements AutoCloseable {
             throws StartupException, InterruptedException {
         var location = source.location();
         switch (source.owner(OWNER_TIMEOUT)) {
-            case StoreResult.Success<String>(var owner) -> {
+            case Result.Success<String>(var owner) -> {
                 if (owner.equals(clusterId)) return;
                 throw StartupException.of("""
                         cannot restore from %s: %s has the data of cluster %s, which does not own that store
                           to restore: choose an empty directory with --data
                           to start that cluster: leave --restore-from out""".formatted(location, dataDir, clusterId));
             }
-            case StoreResult.Failed<String>(var failure) ->
+            case Result.Failed<String>(var failure) ->
                 LOG.warn(
                         "it is not known whether {} belongs to cluster {}: {}", location, clusterId, failure.message());
         }

@@ -1,9 +1,9 @@
 package io.millrace.node.restore;
 
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import io.millrace.node.startup.BlockingLoopCall;
 import io.millrace.node.startup.StartupException;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.Backups;
 import java.time.Duration;
@@ -32,9 +32,9 @@ final class RestoreCompletion {
     void run(Backup backup) throws StartupException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             var result = BlockingLoopCall.await(
-                    backups.loop(), () -> backups.restoreState(backup), "the restore", ATTEMPT_TIMEOUT);
-            if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) return;
-            if (failure.kind() == StoreFailure.Kind.REFUSED || attempt == MAX_ATTEMPTS)
+                    backups.loop(), () -> backups.restoreState(backup).result(), "the restore", ATTEMPT_TIMEOUT);
+            if (!(result instanceof Result.Failed<Boolean>(var failure))) return;
+            if (failure.kind() == Failure.Kind.REFUSED || attempt == MAX_ATTEMPTS)
                 throw StartupException.of(
                         "cannot restore %s. Repeat this command, with the settings that the cluster had"
                                 .formatted(failure.message()));

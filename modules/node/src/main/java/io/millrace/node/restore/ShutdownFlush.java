@@ -4,10 +4,10 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.Result;
 import io.millrace.node.startup.BlockingLoopCall;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.TieringRuntime;
 import java.time.Duration;
 import java.util.List;
@@ -59,8 +59,8 @@ public record ShutdownFlush(TieringRuntime tiering, Quorum quorum, int nodeId) {
     private List<String> flush(Predicate<PartitionState> isWanted) throws StartupException, InterruptedException {
         var backups = tiering.backups();
         var probe = BlockingLoopCall.await(
-                backups.loop(), backups::probe, "the store and the metadata quorum", PROBE_TIMEOUT);
-        if (probe instanceof StoreResult.Failed<Boolean>(var failure)) return List.of(failure.message());
+                backups.loop(), () -> backups.probe().result(), "the store and the metadata quorum", PROBE_TIMEOUT);
+        if (probe instanceof Result.Failed<Boolean>(var failure)) return List.of(failure.message());
         var flushed = BlockingLoopCall.await(
                 backups.loop(), () -> backups.newFlush().run(isWanted, UPLOAD_TIME), "uploads and a backup", TIMEOUT);
         if (flushed.backupWallMs() != 0)

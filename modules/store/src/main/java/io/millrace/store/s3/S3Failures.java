@@ -1,8 +1,8 @@
 package io.millrace.store.s3;
 
 import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Failure;
 import io.millrace.store.BodyStream;
-import io.millrace.store.StoreFailure;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -58,7 +58,7 @@ final class S3Failures {
         this.settings = settings;
     }
 
-    static StoreFailure noCredentials(SdkException e) {
+    static Failure noCredentials(SdkException e) {
         boolean hasSource = SOURCE_VARIABLES.stream()
                 .anyMatch(name -> !System.getenv().getOrDefault(name, "").isBlank());
         return refused("there are no credentials: set " + KEY_SETTINGS + ", or AWS_ACCESS_KEY_ID and"
@@ -69,14 +69,14 @@ final class S3Failures {
     /// The service has responded with an error.
     ///
     /// @param credentials what the request was signed with; the response may quote them
-    StoreFailure of(AwsServiceException e, Action action, String key, AwsCredentials credentials) {
+    Failure of(AwsServiceException e, Action action, String key, AwsCredentials credentials) {
         var details = e.awsErrorDetails();
         var code = Objects.requireNonNullElse(details.errorCode(), "");
         var response = quote(
                 (e.statusCode() + " " + code + " " + Objects.requireNonNullElse(details.errorMessage(), "")).strip(),
                 credentials);
         return switch (code) {
-            case "NoSuchKey" -> new StoreFailure(StoreFailure.Kind.NOT_FOUND, "there is no object " + key);
+            case "NoSuchKey" -> new Failure(Failure.Kind.NOT_FOUND, "there is no object " + key);
             case "NoSuchBucket" ->
                 refused("there is no bucket %s at %s: create it".formatted(bucket.name(), settings.service()));
             case "InvalidAccessKeyId" ->
@@ -98,14 +98,14 @@ final class S3Failures {
                     "IllegalLocationConstraintException",
                     "InvalidRegion" -> wrongRegion(e, response, credentials);
             case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
-                new StoreFailure(StoreFailure.Kind.INVALID, "the store has received bytes with a wrong checksum");
+                new Failure(Failure.Kind.INVALID, "the store has received bytes with a wrong checksum");
             case "RequestTimeout", "IncompleteBody", "OperationAborted" ->
                 unavailable(settings.service() + " responds " + response);
             default -> ofStatus(e, action, response, credentials);
         };
     }
 
-    private StoreFailure ofStatus(AwsServiceException e, Action action, String response, AwsCredentials credentials) {
+    private Failure ofStatus(AwsServiceException e, Action action, String response, AwsCredentials credentials) {
         int status = e.statusCode();
         if (status == HttpURLConnection.HTTP_PROXY_AUTH)
             return refused(
@@ -125,7 +125,7 @@ final class S3Failures {
                 .formatted(settings.service(), response));
     }
 
-    private StoreFailure wrongRegion(AwsServiceException e, String response, AwsCredentials credentials) {
+    private Failure wrongRegion(AwsServiceException e, String response, AwsCredentials credentials) {
         var advice = header(e, "x-amz-bucket-region")
                 .map(region -> "=" + quote(region, credentials))
                 .orElse(" (" + response + ")");
@@ -134,12 +134,12 @@ final class S3Failures {
     }
 
     /// There was no response, or not all of it.
-    StoreFailure ofConnection(Exception e, AwsCredentials credentials) {
+    Failure ofConnection(Exception e, AwsCredentials credentials) {
         Throwable cause = e;
         while (!(cause instanceof IOException) && cause.getCause() != null) cause = cause.getCause();
         var reason = quote(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), credentials);
         return switch (cause) {
-            case BodyStream.ChecksumException _ -> new StoreFailure(StoreFailure.Kind.INVALID, reason);
+            case BodyStream.ChecksumException _ -> new Failure(Failure.Kind.INVALID, reason);
             case UnknownHostException _, ConnectException _, NoRouteToHostException _, ConnectTimeoutException _ ->
                 unavailable("%s cannot be reached (%s): check that it runs, and object.store.endpoint"
                         .formatted(settings.service(), reason));
@@ -163,11 +163,11 @@ final class S3Failures {
         return safe.length() > MAX_QUOTED_CHARS ? safe.substring(0, MAX_QUOTED_CHARS) + "..." : safe;
     }
 
-    private static StoreFailure refused(String message) {
-        return new StoreFailure(StoreFailure.Kind.REFUSED, message);
+    private static Failure refused(String message) {
+        return new Failure(Failure.Kind.REFUSED, message);
     }
 
-    private static StoreFailure unavailable(String message) {
-        return new StoreFailure(StoreFailure.Kind.UNAVAILABLE, message);
+    private static Failure unavailable(String message) {
+        return new Failure(Failure.Kind.UNAVAILABLE, message);
     }
 }

@@ -3,13 +3,13 @@ package io.millrace.store.s3;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import io.millrace.store.BlockingStore;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.RequestProgress;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,15 +54,15 @@ public final class S3Store implements BlockingStore {
     }
 
     @Override
-    public StoreResult<Boolean> put(String key, ObjectBody body, RequestProgress progress) throws IOException {
+    public Result<Boolean> put(String key, ObjectBody body, RequestProgress progress) throws IOException {
         return send(S3Failures.Action.PUT, key, progress, client -> {
             uploads.put(client, key, body, progress);
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
     @Override
-    public StoreResult<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
+    public Result<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
             throws IOException {
         int lengthBytes = target.capacity();
         long endBytes = positionBytes + lengthBytes;
@@ -75,20 +75,18 @@ public final class S3Store implements BlockingStore {
                 long length = Objects.requireNonNullElse(body.response().contentLength(), (long) lengthBytes);
                 if (!range.startsWith("bytes " + positionBytes + "-") || length > lengthBytes)
                     return discard(
-                            body,
-                            StoreResult.failed(
-                                    StoreFailure.Kind.INVALID, "the store has sent another range of " + key));
-                if (length < lengthBytes) return discard(body, StoreResult.endsBefore(key, endBytes));
+                            body, Result.failed(Failure.Kind.INVALID, "the store has sent another range of " + key));
+                if (length < lengthBytes) return discard(body, ObjectStore.endsBefore(key, endBytes));
                 return read(body, target, progress);
             } catch (AwsServiceException e) {
-                if (e.statusCode() == RANGE_NOT_SATISFIABLE) return StoreResult.endsBefore(key, endBytes);
+                if (e.statusCode() == RANGE_NOT_SATISFIABLE) return ObjectStore.endsBefore(key, endBytes);
                 throw e;
             }
         });
     }
 
     @Override
-    public StoreResult<ByteBuffer> getAll(String key, int maxBytes, RequestProgress progress) throws IOException {
+    public Result<ByteBuffer> getAll(String key, int maxBytes, RequestProgress progress) throws IOException {
         return send(S3Failures.Action.GET, key, progress, client -> {
             try (var body = client.getObject(getRequest(key).build())) {
                 Long length = body.response().contentLength();
@@ -96,9 +94,9 @@ public final class S3Store implements BlockingStore {
                     return read(body, ByteBuffer.allocate(length.intValue()), progress);
                 if (length == null) { // a proxy sends it in chunks
                     var bytes = body.readNBytes(maxBytes);
-                    if (body.read() < 0) return StoreResult.of(ByteBuffer.wrap(bytes));
+                    if (body.read() < 0) return Result.of(ByteBuffer.wrap(bytes));
                 }
-                return discard(body, StoreResult.largerThan(key, maxBytes));
+                return discard(body, ObjectStore.largerThan(key, maxBytes));
             }
         });
     }
@@ -108,12 +106,12 @@ public final class S3Store implements BlockingStore {
     }
 
     /// Closing the body would download the rest of it.
-    private static StoreResult<ByteBuffer> discard(ResponseInputStream<?> body, StoreResult<ByteBuffer> failure) {
+    private static Result<ByteBuffer> discard(ResponseInputStream<?> body, Result<ByteBuffer> failure) {
         body.abort();
         return failure;
     }
 
-    private static StoreResult<ByteBuffer> read(InputStream body, ByteBuffer target, RequestProgress progress)
+    private static Result<ByteBuffer> read(InputStream body, ByteBuffer target, RequestProgress progress)
             throws IOException {
         int lengthBytes = target.capacity();
         for (int position = 0; position < lengthBytes; ) {
@@ -122,11 +120,11 @@ public final class S3Store implements BlockingStore {
             if (count < 0) throw new EOFException("the response has ended early");
             position += count;
         }
-        return StoreResult.of(target);
+        return Result.of(target);
     }
 
     @Override
-    public StoreResult<Listing> list(String prefix, String after, RequestProgress progress) throws IOException {
+    public Result<Listing> list(String prefix, String after, RequestProgress progress) throws IOException {
         // some tools and services mark a folder by an object whose key ends with a slash
         return list(
                 listRequest(prefix, after),
@@ -138,7 +136,7 @@ public final class S3Store implements BlockingStore {
     }
 
     @Override
-    public StoreResult<Listing> listFolders(String prefix, String after, RequestProgress progress) throws IOException {
+    public Result<Listing> listFolders(String prefix, String after, RequestProgress progress) throws IOException {
         return list(
                 listRequest(prefix, after).delimiter("/"),
                 after,
@@ -155,7 +153,7 @@ public final class S3Store implements BlockingStore {
     }
 
     /// Follows the service's token until a page has entries: a page may be empty although more follow.
-    private StoreResult<Listing> list(
+    private Result<Listing> list(
             ListObjectsV2Request.Builder request,
             String after,
             RequestProgress progress,
@@ -175,15 +173,15 @@ public final class S3Store implements BlockingStore {
                         .toList();
                 // the SDK takes any document for an empty listing, such as the page of a proxy
                 if (entries.isEmpty() && page.isTruncated() == null && page.name() == null)
-                    return StoreResult.failed(
-                            StoreFailure.Kind.UNAVAILABLE,
+                    return Result.failed(
+                            Failure.Kind.UNAVAILABLE,
                             "the response is not a listing: check object.store.endpoint and the proxy");
                 boolean hasMore = hasMore(page);
-                if (!entries.isEmpty() || !hasMore) return StoreResult.of(new Listing(entries, hasMore));
+                if (!entries.isEmpty() || !hasMore) return Result.of(new Listing(entries, hasMore));
                 if (page.nextContinuationToken() == null) break;
                 request.continuationToken(page.nextContinuationToken());
             }
-            return StoreResult.failed(StoreFailure.Kind.INVALID, "the listing does not end");
+            return Result.failed(Failure.Kind.INVALID, "the listing does not end");
         });
     }
 
@@ -195,32 +193,32 @@ public final class S3Store implements BlockingStore {
     }
 
     @Override
-    public StoreResult<Boolean> delete(String key, RequestProgress progress) throws IOException {
+    public Result<Boolean> delete(String key, RequestProgress progress) throws IOException {
         var result = send(S3Failures.Action.DELETE, key, progress, client -> {
             client.deleteObject(request -> request.bucket(bucket.name()).key(bucket.prefix() + key));
-            return StoreResult.of(true);
+            return Result.of(true);
         });
-        boolean wasAbsent = result instanceof StoreResult.Failed<Boolean>(var failure)
-                && failure.kind() == StoreFailure.Kind.NOT_FOUND;
-        return wasAbsent ? StoreResult.of(true) : result;
+        boolean wasAbsent =
+                result instanceof Result.Failed<Boolean>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND;
+        return wasAbsent ? Result.of(true) : result;
     }
 
-    private <T> StoreResult<T> send(
-            S3Failures.Action action, String key, RequestProgress progress, SdkClient.Call<StoreResult<T>> call)
+    private <T> Result<T> send(
+            S3Failures.Action action, String key, RequestProgress progress, SdkClient.Call<Result<T>> call)
             throws IOException {
         return sdk.run(progress, client -> {
             AwsCredentials current;
             try {
                 current = credentials.resolveCredentials();
             } catch (SdkException e) {
-                return new StoreResult.Failed<>(S3Failures.noCredentials(e));
+                return new Result.Failed<>(S3Failures.noCredentials(e));
             }
             try {
                 return call.run(client);
             } catch (AwsServiceException e) {
-                return new StoreResult.Failed<>(failures.of(e, action, key, current));
+                return new Result.Failed<>(failures.of(e, action, key, current));
             } catch (SdkException | IOException | UncheckedIOException e) {
-                return new StoreResult.Failed<>(failures.ofConnection(e, current));
+                return new Result.Failed<>(failures.ofConnection(e, current));
             }
         });
     }

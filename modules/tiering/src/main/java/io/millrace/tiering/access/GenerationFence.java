@@ -2,11 +2,11 @@ package io.millrace.tiering.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 
@@ -26,19 +26,19 @@ public final class GenerationFence {
     }
 
     /// Whether the store knows no later generation. Records this generation if it knows only an earlier one.
-    public Promise<StoreResult<Boolean>> isCurrent(String clusterId, Executor loop) {
+    public Task<Boolean> isCurrent(String clusterId, Executor loop) {
         var key = ObjectKeys.GENERATIONS + clusterId;
-        return StoreResult.then(
-                store.getAll(key, MAX_BYTES, loop).map(GenerationFence::parse),
-                stored -> stored < generation
+        return store.getAll(key, MAX_BYTES, loop)
+                .mapResult(GenerationFence::parse)
+                .then(stored -> stored < generation
                         ? store.put(key, ObjectBody.of((generation + "\n").getBytes(UTF_8)), loop)
-                        : Promise.completed(StoreResult.of(stored == generation)));
+                        : Task.of(stored == generation));
     }
 
     /// Only a recovered quorum writes the object. So a damaged object lets none but such a quorum go on.
-    private static StoreResult<Integer> parse(StoreResult<ByteBuffer> read) {
-        if (read instanceof StoreResult.Failed<ByteBuffer>(var failure)
-                && failure.kind() == StoreFailure.Kind.NOT_FOUND) return StoreResult.of(0);
+    private static Result<Integer> parse(Result<ByteBuffer> read) {
+        if (read instanceof Result.Failed<ByteBuffer>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND)
+            return Result.of(0);
         return read.map(bytes -> UTF_8.decode(bytes).toString())
                 .map(text -> text.matches("[0-9]{1,9}\n") ? Integer.parseInt(text.strip()) : 1);
     }

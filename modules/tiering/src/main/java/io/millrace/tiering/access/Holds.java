@@ -2,10 +2,10 @@ package io.millrace.tiering.access;
 
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -75,27 +75,24 @@ public final class Holds {
     }
 
     /// Reads the holds that any node has placed. Runs on the first loop.
-    public Promise<StoreResult<Boolean>> refresh(StoreAccess access) {
+    public Task<Boolean> refresh(StoreAccess access) {
         var clusterId = access.image().clusterId();
         var before = all();
-        return Steps.listAll(after -> access.store().list(Hold.prefix(clusterId), after, access.loop()))
-                .flatMap(result -> {
-                    if (result instanceof StoreResult.Success<List<Listing.Entry>>(var entries))
-                        onListed(
-                                before,
-                                entries.stream()
-                                        .flatMap(entry -> Hold.parse(entry.key(), clusterId).stream())
-                                        .toList());
-                    else isListed = false;
-                    var obsolete = all().stream()
-                            .filter(hold -> hold.reason() == Hold.Reason.MISSING
-                                    && access.image()
-                                            .wasDeleted(hold.partition().topicId()))
-                            .toList();
-                    return StoreResult.then(
-                            Promise.completed(result),
-                            _ -> Steps.forEach(obsolete, this::isCurrent, hold -> release(hold, access)));
-                });
+        return access.store().listAll(Hold.prefix(clusterId), access.loop()).handle(result -> {
+            if (result instanceof Result.Success<List<Listing.Entry>>(var entries))
+                onListed(
+                        before,
+                        entries.stream()
+                                .flatMap(entry -> Hold.parse(entry.key(), clusterId).stream())
+                                .toList());
+            else isListed = false;
+            var obsolete = all().stream()
+                    .filter(hold -> hold.reason() == Hold.Reason.MISSING
+                            && access.image().wasDeleted(hold.partition().topicId()))
+                    .toList();
+            return Task.completed(result)
+                    .then(_ -> Task.forEach(obsolete, this::isCurrent, hold -> release(hold, access)));
+        });
     }
 
     /// A listing does not count if this node has placed or released a hold meanwhile.
@@ -106,8 +103,8 @@ public final class Holds {
     }
 
     /// Does nothing on a node that may not write: it could stop the deletions of the cluster that owns the store.
-    public Promise<StoreResult<Boolean>> place(Hold hold, StoreAccess access) {
-        if (!isCurrent() || !access.check().mayWrite() || all().contains(hold)) return Steps.done();
+    public Task<Boolean> place(Hold hold, StoreAccess access) {
+        if (!isCurrent() || !access.check().mayWrite() || all().contains(hold)) return Task.done();
         ofPartitions.updateAndGet(
                 holds -> Stream.concat(holds.stream(), Stream.of(hold)).toList());
         var text = hold.describe(access.image());
@@ -122,20 +119,20 @@ public final class Holds {
     /// Places a hold after a read has not found an object. The leader of the partition then checks all its objects.
     public void reportMissing(PartitionId partition, StoreAccess access) {
         place(new Hold(Hold.Reason.MISSING, partition), access).thenAccept(result -> {
-            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+            if (result instanceof Result.Failed<Boolean>(var failure))
                 LOG.warn("other nodes cannot be told to stop deleting: {}", failure.message());
         });
     }
 
-    public Promise<StoreResult<Boolean>> release(Hold hold, StoreAccess access) {
-        if (!all().contains(hold)) return Steps.done();
+    public Task<Boolean> release(Hold hold, StoreAccess access) {
+        if (!all().contains(hold)) return Task.done();
         return access.store()
                 .delete(hold.key(access.image().clusterId()), access.loop())
-                .map(result -> result.map(_ -> {
+                .map(_ -> {
                     ofPartitions.updateAndGet(holds ->
                             holds.stream().filter(other -> !other.equals(hold)).toList());
                     return true;
-                }));
+                });
     }
 
     /// What is wrong and what to do; empty if nothing is held.

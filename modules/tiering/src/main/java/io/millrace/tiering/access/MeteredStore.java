@@ -1,11 +1,11 @@
 package io.millrace.tiering.access;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,7 +37,7 @@ public final class MeteredStore implements ObjectStore {
     }
 
     private final ObjectStore store;
-    private final BiConsumer<String, StoreResult<Boolean>> onPut;
+    private final BiConsumer<String, Result<Boolean>> onPut;
     private final Operation puts;
     private final Operation gets;
     private final Operation lists;
@@ -49,7 +49,7 @@ public final class MeteredStore implements ObjectStore {
     private final LongAdder failures = new LongAdder();
 
     /// @param onPut gets the key and the result of each write, on the loop of its caller
-    public MeteredStore(ObjectStore store, Metrics metrics, BiConsumer<String, StoreResult<Boolean>> onPut) {
+    public MeteredStore(ObjectStore store, Metrics metrics, BiConsumer<String, Result<Boolean>> onPut) {
         this.store = store;
         this.onPut = onPut;
         this.puts = Operation.register(metrics, "put");
@@ -72,7 +72,7 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
+    public Task<Boolean> put(String key, ObjectBody body, Executor loop) {
         var request = store.put(key, body, loop);
         request.thenAccept(result -> onPut.accept(key, result));
         return count(puts, request, _ -> {
@@ -82,12 +82,12 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
+    public Task<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
         return count(gets, store.get(key, positionBytes, target, loop), this::onDownloaded);
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop) {
+    public Task<ByteBuffer> getAll(String key, int maxBytes, Executor loop) {
         return count(gets, store.getAll(key, maxBytes, loop), this::onDownloaded);
     }
 
@@ -97,28 +97,27 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop) {
+    public Task<Listing> list(String prefix, String after, Executor loop) {
         return count(lists, store.list(prefix, after, loop), _ -> {});
     }
 
     @Override
-    public Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop) {
+    public Task<Listing> listFolders(String prefix, String after, Executor loop) {
         return count(lists, store.listFolders(prefix, after, loop), _ -> {});
     }
 
     @Override
-    public Promise<StoreResult<Boolean>> delete(String key, Executor loop) {
+    public Task<Boolean> delete(String key, Executor loop) {
         return count(deletes, store.delete(key, loop), _ -> {});
     }
 
-    private <T> Promise<StoreResult<T>> count(
-            Operation operation, Promise<StoreResult<T>> request, Consumer<T> onSuccess) {
+    private <T> Task<T> count(Operation operation, Task<T> request, Consumer<T> onSuccess) {
         operation.requests().add(1);
         operation.count().increment();
         request.thenAccept(result -> {
             switch (result) {
-                case StoreResult.Success<T>(var value) -> onSuccess.accept(value);
-                case StoreResult.Failed<T> _ -> {
+                case Result.Success<T>(var value) -> onSuccess.accept(value);
+                case Result.Failed<T> _ -> {
                     operation.failures().add(1);
                     failures.increment();
                 }

@@ -1,10 +1,10 @@
 package io.millrace.tiering.access;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
@@ -15,34 +15,34 @@ public record Note(ObjectStore store, Executor loop, String key) {
     private static final int MAX_BYTES = 64 << 20;
 
     /// No numbers if there is no such note. A corrupt note is a failure.
-    public Promise<StoreResult<long[]>> read() {
-        return Steps.confirm(this::readOnce)
-                .map(result -> result instanceof StoreResult.Failed<long[]>(var failure)
-                                && failure.kind() == StoreFailure.Kind.NOT_FOUND
-                        ? StoreResult.of(new long[0])
-                        : result);
+    public Task<long[]> read() {
+        return ConfirmedRead.run(this::readOnce)
+                .mapResult(result ->
+                        result instanceof Result.Failed<long[]>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND
+                                ? Result.of(new long[0])
+                                : result);
     }
 
-    private Promise<StoreResult<long[]>> readOnce() {
-        return store.getAll(key, MAX_BYTES, loop).map(result -> result.flatMap(this::decode));
+    private Task<long[]> readOnce() {
+        return store.getAll(key, MAX_BYTES, loop).tryMap(this::decode);
     }
 
-    private StoreResult<long[]> decode(ByteBuffer bytes) {
+    private Result<long[]> decode(ByteBuffer bytes) {
         if (bytes.remaining() <= Integer.BYTES || bytes.getInt() != checksum(bytes))
-            return StoreResult.failed(StoreFailure.Kind.INVALID, key + " is corrupt");
+            return Result.failed(Failure.Kind.INVALID, key + " is corrupt");
         var numbers = new long[bytes.remaining() / Long.BYTES];
         bytes.asLongBuffer().get(numbers);
-        return StoreResult.of(numbers);
+        return Result.of(numbers);
     }
 
     /// Succeeds when the note was read back. Without numbers, the note is deleted.
-    public Promise<StoreResult<Boolean>> write(long... numbers) {
+    public Task<Boolean> write(long... numbers) {
         if (numbers.length == 0) return store.delete(key, loop);
         var bytes =
                 ByteBuffer.allocate(Integer.BYTES + numbers.length * Long.BYTES).position(Integer.BYTES);
         bytes.asLongBuffer().put(numbers);
         var body = ObjectBody.of(bytes.putInt(0, checksum(bytes)).array());
-        return StoreResult.then(store.put(key, body, loop), _ -> readOnce()).map(result -> result.map(_ -> true));
+        return store.put(key, body, loop).then(_ -> readOnce()).map(_ -> true);
     }
 
     private static int checksum(ByteBuffer bytes) {

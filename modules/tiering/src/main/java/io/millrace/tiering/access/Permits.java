@@ -1,6 +1,7 @@
 package io.millrace.tiering.access;
 
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 
@@ -20,12 +21,12 @@ public final class Permits {
     }
 
     /// Starts `work` as soon as it fits. Work that is larger than the capacity runs alone.
-    public <T> Promise<T> run(long weight, Supplier<Promise<T>> work) {
+    public <T> Task<T> run(long weight, Supplier<Task<T>> work) {
         var waiter = new Waiter(Math.min(weight, capacity), new Promise<>());
-        var result = waiter.turn().flatMap(_ -> work.get()).map(value -> {
+        var result = waiter.turn().then(_ -> work.get()).mapResult(outcome -> {
             used -= waiter.weight();
             admit();
-            return value;
+            return outcome;
         });
         waiters.add(waiter);
         admit();

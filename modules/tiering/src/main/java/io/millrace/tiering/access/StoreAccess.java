@@ -5,15 +5,16 @@ import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.RetryDelay;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
@@ -92,16 +93,15 @@ public final class StoreAccess {
     }
 
     /// Completes when this loop's image has everything that the controller had decided before the call.
-    public Promise<StoreResult<ClusterImage>> latestImage() {
+    public Task<ClusterImage> latestImage() {
         var peers = context.peers();
         return peers.sendCommand(new StoreCommand.AdvanceStoreClock(StoreClock.NONE), loop())
-                .flatMap(response -> response instanceof ControllerResponse.Refused refused
-                        ? Promise.completed(
-                                StoreResult.<ClusterImage>failed(StoreFailure.Kind.UNAVAILABLE, refused.message()))
+                .then(response -> response instanceof ControllerResponse.Refused refused
+                        ? Task.<ClusterImage>failed(Failure.Kind.UNAVAILABLE, refused.message())
                         // in a later task, when the partitions have heard of the image too
                         : shard.whenImageAt(peers.imageIndex())
                                 .flatMap(_ -> after(1))
-                                .map(_ -> StoreResult.of(image())));
+                                .then(_ -> Task.of(image())));
     }
 
     /// This cluster's note about the objects below `prefix`.
@@ -120,13 +120,13 @@ public final class StoreAccess {
     /// Work that reads or writes files, or takes long.
     @FunctionalInterface
     public interface BlockingWork<T> {
-        StoreResult<T> run() throws IOException;
+        Result<T> run() throws IOException;
     }
 
     /// Runs `work` on a file thread; the promise completes on this loop. An error of the disk is a failure of
-    /// the kind [StoreFailure.Kind#UNAVAILABLE].
-    public <T> Promise<StoreResult<T>> onFileThread(BlockingWork<T> work) {
-        var promise = new Promise<StoreResult<T>>();
+    /// the kind [Failure.Kind#UNAVAILABLE].
+    public <T> Task<T> onFileThread(BlockingWork<T> work) {
+        var promise = new Task<T>();
         try {
             context.logDirectories().runOnFileThread(() -> {
                 var result = run(work);
@@ -134,18 +134,18 @@ public final class StoreAccess {
             });
             return promise;
         } catch (RejectedExecutionException e) {
-            return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, "the file threads are busy"));
+            return Task.failed(Failure.Kind.UNAVAILABLE, "the file threads are busy");
         }
     }
 
-    private static <T> StoreResult<T> run(BlockingWork<T> work) {
+    private static <T> Result<T> run(BlockingWork<T> work) {
         try {
             return work.run();
         } catch (IOException e) {
-            return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+            return Result.failed(Failure.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("a file task of the object store failed unexpectedly", e);
-            return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, e.toString());
+            return Result.failed(Failure.Kind.UNAVAILABLE, e.toString());
         }
     }
 

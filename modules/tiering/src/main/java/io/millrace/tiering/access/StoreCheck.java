@@ -6,16 +6,16 @@ import io.millrace.metadata.balance.StoreHealth;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import io.millrace.model.RetryDelay;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -117,12 +117,12 @@ public final class StoreCheck {
     }
 
     /// This node has tried to write an object. Any loop.
-    public void onPut(String key, StoreResult<Boolean> result) {
+    public void onPut(String key, Result<Boolean> result) {
         var folder = key.substring(0, key.indexOf('/') + 1);
-        if (!(result instanceof StoreResult.Failed<Boolean>(var failure)))
+        if (!(result instanceof Result.Failed<Boolean>(var failure)))
             refusedWrite.updateAndGet(
                     refused -> refused != null && refused.folder().equals(folder) ? null : refused);
-        else if (failure.kind() == StoreFailure.Kind.REFUSED)
+        else if (failure.kind() == Failure.Kind.REFUSED)
             refusedWrite.set(new RefusedWrite(folder, new Status(failure.message()), clock.monotonicNs()));
     }
 
@@ -144,7 +144,7 @@ public final class StoreCheck {
         check(clusterId, startedNs).thenAccept(result -> {
             if (isClosed) return;
             report(
-                    result instanceof StoreResult.Failed<Boolean>(var failure)
+                    result instanceof Result.Failed<Boolean>(var failure)
                             ? new Status(failure.message())
                             : new Status(""));
             history = history.after(hasPassed(), probedNs, clock.monotonicNs());
@@ -155,106 +155,99 @@ public final class StoreCheck {
         });
     }
 
-    private Promise<StoreResult<Boolean>> check(String clusterId, long startedNs) {
-        if (config.isReadOnly()) return readOwner().map(result -> result.map(_ -> true));
-        return StoreResult.then(readOrClaimOwner(clusterId, 0), owner -> {
+    private Task<Boolean> check(String clusterId, long startedNs) {
+        if (config.isReadOnly()) return readOwner().map(_ -> true);
+        return readOrClaimOwner(clusterId, 0).then(owner -> {
             if (owner.equals(clusterId))
-                return StoreResult.then(fence.isCurrent(clusterId, loop), isCurrent -> onOwned(isCurrent, startedNs));
+                return fence.isCurrent(clusterId, loop).then(isCurrent -> onOwned(isCurrent, startedNs));
             isOwner = false;
-            return Promise.completed(belongsTo(owner));
+            return Task.completed(belongsTo(owner));
         });
     }
 
-    private Promise<StoreResult<Boolean>> onOwned(boolean isCurrentQuorum, long startedNs) {
+    private Task<Boolean> onOwned(boolean isCurrentQuorum, long startedNs) {
         isOwner = isCurrentQuorum && hasTriedAllRequests;
         if (!isCurrentQuorum)
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.REFUSED,
-                    "the quorum of this cluster was recovered without this node. Let it reach the recovered nodes"));
+            return Task.failed(
+                    Failure.Kind.REFUSED,
+                    "the quorum of this cluster was recovered without this node. Let it reach the recovered nodes");
         confirmedNs = startedNs;
         if (!hasTriedAllRequests) return tryAllRequests();
         return probedNs == startedNs
                 ? store.put(ObjectKeys.CHECKS + nodeId, ObjectBody.of(PROBE.getBytes(UTF_8)), loop)
-                : Steps.done();
+                : Task.done();
     }
 
-    private static StoreResult<Boolean> belongsTo(String owner) {
-        return StoreResult.failed(
-                StoreFailure.Kind.REFUSED,
+    private static Result<Boolean> belongsTo(String owner) {
+        return Result.failed(
+                Failure.Kind.REFUSED,
                 "it belongs to cluster " + owner.replaceAll("[^\\w-]", "?")
                         + ". Choose another prefix; or, on empty machines, restore that cluster with --restore-from");
     }
 
     /// An id without its line break is what a write has left that the store has cut short. It names no owner.
-    private Promise<StoreResult<String>> readOwner() {
-        return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
-                .map(result -> result.flatMap(bytes -> {
-                    var text = UTF_8.decode(bytes).toString();
-                    return text.endsWith("\n")
-                            ? StoreResult.of(text.strip())
-                            : StoreResult.failed(
-                                    StoreFailure.Kind.NOT_FOUND, "the object that names its owner is incomplete");
-                }));
+    private Task<String> readOwner() {
+        return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop).tryMap(bytes -> {
+            var text = UTF_8.decode(bytes).toString();
+            return text.endsWith("\n")
+                    ? Result.of(text.strip())
+                    : Result.failed(Failure.Kind.NOT_FOUND, "the object that names its owner is incomplete");
+        });
     }
 
     /// The owner is read again after it was written: of two clusters that start together, the last one wins.
     ///
     /// @param misses how often in a row the store has said that there is no owner
-    private Promise<StoreResult<String>> readOrClaimOwner(String clusterId, int misses) {
+    private Task<String> readOrClaimOwner(String clusterId, int misses) {
         if (misses == MISSES_BEFORE_CLAIM) {
             var owner = ObjectBody.of((clusterId + "\n").getBytes(UTF_8));
-            var written = StoreResult.then(checkMayClaim(), _ -> store.put(ObjectKeys.OWNER, owner, loop));
-            return StoreResult.then(written, _ -> readOwner());
+            var written = checkMayClaim().then(_ -> store.put(ObjectKeys.OWNER, owner, loop));
+            return written.then(_ -> readOwner());
         }
         return readOwner()
-                .flatMap(result -> result instanceof StoreResult.Failed<String>(var failure)
-                                && failure.kind() == StoreFailure.Kind.NOT_FOUND
-                        ? readOrClaimOwner(clusterId, misses + 1)
-                        : Promise.completed(result));
+                .handle(result ->
+                        result instanceof Result.Failed<String>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND
+                                ? readOrClaimOwner(clusterId, misses + 1)
+                                : Task.completed(result));
     }
 
     /// A node with a mistake in its prefix must not upload records to where no other node looks for them.
-    private Promise<StoreResult<Boolean>> checkMayClaim() {
-        if (!image.get().remoteLogs().hasObjects()) return Promise.completed(checkIsFirstNode());
+    private Task<Boolean> checkMayClaim() {
+        if (!image.get().remoteLogs().hasObjects()) return Task.completed(checkIsFirstNode());
         return store.list(ObjectKeys.TOPICS, "", loop)
-                .map(result -> result.flatMap(page -> page.entries().isEmpty()
-                        ? StoreResult.failed(
-                                StoreFailure.Kind.REFUSED,
+                .tryMap(page -> page.entries().isEmpty()
+                        ? Result.failed(
+                                Failure.Kind.REFUSED,
                                 "it is empty, but this cluster has uploaded records. Give this node the same store as before,"
                                         + " and as the other nodes; if that store is gone permanently, switch tiering off for its topics first")
-                        : StoreResult.of(true)));
+                        : Result.of(true));
     }
 
     /// If any node could claim an empty store, nodes with different stores would each claim their own.
-    private StoreResult<Boolean> checkIsFirstNode() {
+    private Result<Boolean> checkIsFirstNode() {
         int first = image.get().nodes().stream().mapToInt(Node::id).min().orElse(-1);
-        if (first == nodeId) return StoreResult.of(true);
+        if (first == nodeId) return Result.of(true);
         if (first < 0 || (status.equals(UNCHECKED) && clock.monotonicNs() - createdNs < CLAIM_WAIT_NS))
-            return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, UNCHECKED.problem());
-        return StoreResult.failed(
-                StoreFailure.Kind.REFUSED,
+            return Result.failed(Failure.Kind.UNAVAILABLE, UNCHECKED.problem());
+        return Result.failed(
+                Failure.Kind.REFUSED,
                 ("node %d has not claimed it for this cluster. Start that node with the same store as this node,"
                                 + " or remove it if it is lost. A folder must be mounted on all machines")
                         .formatted(first));
     }
 
-    private Promise<StoreResult<Boolean>> tryAllRequests() {
+    private Task<Boolean> tryAllRequests() {
         var key = ObjectKeys.CHECKS + nodeId;
         var bytes = PROBE.getBytes(UTF_8);
-        var read = StoreResult.then(
-                store.put(key, ObjectBody.of(bytes), loop), _ -> store.get(key, 1, bytes.length - 2, loop));
-        var listed = StoreResult.then(
-                read,
-                range -> range.equals(ByteBuffer.wrap(bytes, 1, bytes.length - 2))
-                        ? store.list(ObjectKeys.CHECKS, "", loop)
-                        : Promise.completed(StoreResult.<Listing>failed(
-                                StoreFailure.Kind.INVALID, "it returns other bytes than were written")));
-        return StoreResult.then(listed, _ -> store.delete(key, loop))
-                .map(result -> result.map(_ -> {
-                    hasTriedAllRequests = true;
-                    isOwner = true;
-                    return true;
-                }));
+        var read = store.put(key, ObjectBody.of(bytes), loop).then(_ -> store.get(key, 1, bytes.length - 2, loop));
+        var listed = read.then(range -> range.equals(ByteBuffer.wrap(bytes, 1, bytes.length - 2))
+                ? store.list(ObjectKeys.CHECKS, "", loop)
+                : Task.<Listing>failed(Failure.Kind.INVALID, "it returns other bytes than were written"));
+        return listed.then(_ -> store.delete(key, loop)).map(_ -> {
+            hasTriedAllRequests = true;
+            isOwner = true;
+            return true;
+        });
     }
 
     /// Ends the checks before the store is closed, which would look like an outage. Runs on the loop.

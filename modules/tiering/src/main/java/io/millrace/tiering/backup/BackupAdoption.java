@@ -4,10 +4,10 @@ import io.millrace.metadata.controller.AdoptedTopics;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -59,9 +59,9 @@ final class BackupAdoption {
                 .filter(node -> node.isActive() && node.roles().isBroker())
                 .isEmpty()) return;
         isRunning = true;
-        var commands = isReadOnly ? onlyCompletion() : StoreResult.then(stored.contents(), this::findCommands);
-        StoreResult.then(commands, this::send).thenAccept(result -> {
-            if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) return;
+        var commands = isReadOnly ? onlyCompletion() : stored.contents().then(this::findCommands);
+        commands.then(this::send).thenAccept(result -> {
+            if (!(result instanceof Result.Failed<Boolean>(var failure))) return;
             report(failure.message());
             backoff.apply(++failures).thenAccept(_ -> {
                 isRunning = false;
@@ -70,7 +70,7 @@ final class BackupAdoption {
         });
     }
 
-    private Promise<StoreResult<List<StoreCommand>>> findCommands(StoredBackups.Contents contents) {
+    private Task<List<StoreCommand>> findCommands(StoredBackups.Contents contents) {
         var clusterId = cluster.image().clusterId();
         if (!contents.owner().equals(clusterId))
             return failed(
@@ -86,7 +86,7 @@ final class BackupAdoption {
             LOG.info("the object store has no backup that is newer than the recovered metadata");
             return onlyCompletion();
         }
-        return StoreResult.then(stored.readNewest(newer), search -> {
+        return stored.readNewest(newer).then(search -> {
             var backup = search.backup();
             if (search.needsNewerRelease()) return failed("only a newer release can read it");
             if (backup == null) return failed("all newer backups are damaged: " + String.join("; ", search.damaged()));
@@ -97,22 +97,22 @@ final class BackupAdoption {
                     backup.image().index());
             var commands = new ArrayList<StoreCommand>(AdoptedTopics.commands(cluster.image(), backup.image()));
             commands.add(new StoreCommand.CompleteRecovery(newer.getFirst().clockMs()));
-            return Promise.completed(StoreResult.of(commands));
+            return Task.of(commands);
         });
     }
 
-    private static Promise<StoreResult<List<StoreCommand>>> onlyCompletion() {
-        return Promise.completed(StoreResult.of(List.of(new StoreCommand.CompleteRecovery(0))));
+    private static Task<List<StoreCommand>> onlyCompletion() {
+        return Task.of(List.of(new StoreCommand.CompleteRecovery(0)));
     }
 
-    private Promise<StoreResult<Boolean>> send(List<StoreCommand> commands) {
-        return Steps.forEach(
+    private Task<Boolean> send(List<StoreCommand> commands) {
+        return Task.forEach(
                 commands,
                 command -> controller
                         .apply(command)
-                        .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                        .then(response -> response instanceof ControllerResponse.Refused refused
                                 ? failed(refused.message())
-                                : Steps.done()));
+                                : Task.done()));
     }
 
     private void report(String problem) {
@@ -125,7 +125,7 @@ final class BackupAdoption {
         reportedProblem = problem;
     }
 
-    private static <T> Promise<StoreResult<T>> failed(String reason) {
-        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
+    private static <T> Task<T> failed(String reason) {
+        return Task.failed(Failure.Kind.UNAVAILABLE, reason);
     }
 }

@@ -4,9 +4,10 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.FollowedTopics;
 import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,70 +49,64 @@ final class BackupFollower {
     /// Follows the newest backup, unless that was done.
     ///
     /// @return what the clock of the store may be advanced to
-    Promise<StoreResult<StoreClock>> follow() {
-        return StoreResult.then(stored.contents(), contents -> {
+    Task<StoreClock> follow() {
+        return stored.contents().then(contents -> {
             var candidates = contents.candidates();
             if (contents.owner().equals(cluster.image().clusterId()))
                 return failed("this cluster owns the store, so object.store.read.only only stops its uploads");
             if (candidates.isEmpty()) return failed("the store has no backup");
-            if (candidates.getFirst().equals(followedKey)) return Promise.completed(StoreResult.of(StoreClock.NONE));
-            return StoreResult.then(stored.readNewest(candidates), search -> {
+            if (candidates.getFirst().equals(followedKey)) return Task.of(StoreClock.NONE);
+            return stored.readNewest(candidates).then(search -> {
                 var backup = search.backup();
                 if (backup == null)
                     return failed(
                             search.needsNewerRelease() ? "only a newer release can read them" : "all are damaged");
-                return follow(backup)
-                        .map(result -> result.map(_ -> {
-                            followedKey = candidates.getFirst();
-                            long clockMs = backup.image().remoteLogs().clock().nowMs();
-                            return new StoreClock(clockMs, clockMs, backup.wallMs());
-                        }));
+                return follow(backup).map(_ -> {
+                    followedKey = candidates.getFirst();
+                    long clockMs = backup.image().remoteLogs().clock().nowMs();
+                    return new StoreClock(clockMs, clockMs, backup.wallMs());
+                });
             });
         });
     }
 
     /// Schemas come before the records that need them, unless their topic is new. Records do not wait for schemas
     /// that cannot be written now.
-    private Promise<StoreResult<Boolean>> follow(Backup backup) {
+    private Task<Boolean> follow(Backup backup) {
         return followSchemas(backup.schemas())
-                .flatMap(_ -> StoreResult.then(followTopics(backup, ROUNDS), _ -> {
+                .handle(_ -> followTopics(backup, ROUNDS).then(_ -> {
                     reportHidden(FollowedTopics.hiddenNames(cluster.image(), backup.image()));
                     return followSchemas(backup.schemas());
                 }));
     }
 
-    private Promise<StoreResult<Boolean>> followSchemas(SchemaRecords wanted) {
+    private Task<Boolean> followSchemas(SchemaRecords wanted) {
         boolean isDone = wanted.topic().equals(followedSchemas.topic())
                 && wanted.records().equals(followedSchemas.records());
-        if (isDone || !cluster.image().remoteLogs().followed().contains(wanted.topic()))
-            return Promise.completed(StoreResult.of(true));
-        return schemaLog
-                .write(wanted)
-                .map(result -> result.map(_ -> {
-                    followedSchemas = wanted;
-                    return true;
-                }));
+        if (isDone || !cluster.image().remoteLogs().followed().contains(wanted.topic())) return Task.of(true);
+        return schemaLog.write(wanted).map(_ -> {
+            followedSchemas = wanted;
+            return true;
+        });
     }
 
-    private Promise<StoreResult<Boolean>> followTopics(Backup source, int rounds) {
+    private Task<Boolean> followTopics(Backup source, int rounds) {
         var image = cluster.image();
-        return StoreResult.then(
-                fileThread.run(() -> StoreResult.of(FollowedTopics.commands(image, source.image(), source.wallMs()))),
-                commands -> {
-                    var done = Promise.completed(StoreResult.of(true));
-                    for (var command : commands) done = StoreResult.then(done, _ -> send(command));
-                    return commands.isEmpty() || rounds == 1
-                            ? done
-                            : StoreResult.then(done, _ -> followTopics(source, rounds - 1));
+        return fileThread
+                .run(() -> Result.of(FollowedTopics.commands(image, source.image(), source.wallMs())))
+                .then(commands -> {
+                    var done = Task.of(true);
+                    for (var command : commands) done = done.then(_ -> send(command));
+                    return commands.isEmpty() || rounds == 1 ? done : done.then(_ -> followTopics(source, rounds - 1));
                 });
     }
 
-    private Promise<StoreResult<Boolean>> send(ControllerCommand command) {
+    private Task<Boolean> send(ControllerCommand command) {
         return controller
                 .apply(command)
-                .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                .then(response -> response instanceof ControllerResponse.Refused refused
                         ? failed(refused.message())
-                        : Promise.completed(StoreResult.of(true)));
+                        : Task.of(true));
     }
 
     private void reportHidden(List<String> names) {
@@ -123,7 +118,7 @@ final class BackupFollower {
         hiddenNames = names;
     }
 
-    private static <T> Promise<StoreResult<T>> failed(String reason) {
-        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
+    private static <T> Task<T> failed(String reason) {
+        return Task.failed(Failure.Kind.UNAVAILABLE, reason);
     }
 }

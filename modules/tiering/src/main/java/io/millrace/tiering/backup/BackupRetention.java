@@ -2,10 +2,9 @@ package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Task;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.Holds;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.List;
@@ -61,37 +60,35 @@ final class BackupRetention {
     ///
     /// @param image of that backup
     /// @return the backups to delete
-    Promise<StoreResult<List<BackupKey>>> obsolete(List<BackupKey> existing, BackupKey written, ClusterImage image) {
+    Task<List<BackupKey>> obsolete(List<BackupKey> existing, BackupKey written, ClusterImage image) {
         var older = existing.stream()
                 .filter(key -> key.clusterId().equals(written.clusterId()) && key.compareTo(written) < 0)
                 .sorted()
                 .toList();
         heldSinceMs = holds.allowsDeletion() ? Long.MAX_VALUE : Math.min(heldSinceMs, written.clockMs());
-        return updatePins(older, image)
-                .map(result -> result.map(_ -> {
-                    var topics = image.topics().stream()
-                            .collect(Collectors.toMap(
-                                    Topic::id, topic -> topic.partitions().size()));
-                    isLastPinned =
-                            !config.history().isZero() && !lastTopics.entrySet().containsAll(topics.entrySet());
-                    lastKey = written;
-                    lastTopics = topics;
-                    return IntStream.range(0, older.size() - GENERATIONS + 1)
-                            .filter(index -> !isKept(older, index, written.clockMs()))
-                            .mapToObj(older::get)
-                            .toList();
-                }));
+        return updatePins(older, image).map(_ -> {
+            var topics = image.topics().stream()
+                    .collect(Collectors.toMap(
+                            Topic::id, topic -> topic.partitions().size()));
+            isLastPinned = !config.history().isZero() && !lastTopics.entrySet().containsAll(topics.entrySet());
+            lastKey = written;
+            lastTopics = topics;
+            return IntStream.range(0, older.size() - GENERATIONS + 1)
+                    .filter(index -> !isKept(older, index, written.clockMs()))
+                    .mapToObj(older::get)
+                    .toList();
+        });
     }
 
     /// A backup of another process may be the last backup of some topic too.
-    private Promise<StoreResult<Boolean>> updatePins(List<BackupKey> older, ClusterImage image) {
+    private Task<Boolean> updatePins(List<BackupKey> older, ClusterImage image) {
         if (older.isEmpty()
                 || (!isLastPinned
                         && older.getLast().equals(lastKey)
                         && lastTopics.keySet().stream()
-                                .allMatch(id -> image.topic(id).isPresent()))) return Steps.done();
+                                .allMatch(id -> image.topic(id).isPresent()))) return Task.done();
         var note = stored.pins(image.clusterId());
-        return StoreResult.then(Steps.find(note::read), read -> {
+        return ConfirmedRead.find(note::read).then(read -> {
             var wanted = older.stream().map(BackupKey::wallMs).collect(Collectors.toCollection(TreeSet::new));
             // if the note is corrupt, any backup may have been in it
             read.ifPresent(

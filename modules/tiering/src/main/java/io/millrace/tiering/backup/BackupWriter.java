@@ -3,8 +3,8 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.StoreClock;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
 import java.util.ArrayList;
@@ -76,58 +76,53 @@ final class BackupWriter {
     /// Takes a backup.
     ///
     /// @return what the clock of the store may be advanced to
-    Promise<StoreResult<StoreClock>> backUp(long wallMs) {
+    Task<StoreClock> backUp(long wallMs) {
         // the backups of the lost quorum may be all that names the newest objects
-        if (cluster.image().remoteLogs().isRecovering()) return Promise.completed(StoreResult.of(StoreClock.NONE));
-        return StoreResult.then(stored.candidates(cluster.image().clusterId()), candidates -> {
+        if (cluster.image().remoteLogs().isRecovering()) return Task.of(StoreClock.NONE);
+        return stored.candidates(cluster.image().clusterId()).then(candidates -> {
             var now = BackupKey.of(cluster.image(), wallMs, nodeId);
             // this node is behind, or a clone of the cluster takes backups too
             if (!candidates.isEmpty()
                     && candidates.getFirst().clusterId().equals(now.clusterId())
                     && candidates.getFirst().hasNewerImageThan(now)) {
                 permissions.holds().compareAgain();
-                return Promise.completed(StoreResult.of(StoreClock.NONE));
+                return Task.of(StoreClock.NONE);
             }
-            return StoreResult.then(
-                    previous(candidates),
-                    previous -> StoreResult.then(collect(previous, wallMs), backup -> write(backup, candidates)));
+            return previous(candidates)
+                    .then(previous -> collect(previous, wallMs).then(backup -> write(backup, candidates)));
         });
     }
 
-    private Promise<StoreResult<Backup>> previous(List<BackupKey> candidates) {
+    private Task<Backup> previous(List<BackupKey> candidates) {
         // a listing may lack the newest object
         boolean isLastNewest = lastKey != null
                 && (candidates.isEmpty() || candidates.getFirst().compareTo(lastKey) <= 0);
-        if (isLastNewest && last != null) return Promise.completed(StoreResult.of(last));
-        return stored.readNewest(candidates)
-                .map(result -> result.map(search -> {
-                    for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
-                    var backup = search.backup();
-                    if (backup != null
-                            && backup.image().clusterId().equals(cluster.image().clusterId())) return backup;
-                    if (last != null) return last;
-                    if (restored != null) return restored;
-                    if (backup != null)
-                        return backup.withGroups(backup.restoredGroups()).withRecent(null);
-                    return cluster.image().remoteLogs().clock().backupWallMs() == 0
-                            ? NOTHING
-                            : NOTHING.withRecent(null);
-                }));
+        if (isLastNewest && last != null) return Task.of(last);
+        return stored.readNewest(candidates).map(search -> {
+            for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
+            var backup = search.backup();
+            if (backup != null
+                    && backup.image().clusterId().equals(cluster.image().clusterId())) return backup;
+            if (last != null) return last;
+            if (restored != null) return restored;
+            if (backup != null)
+                return backup.withGroups(backup.restoredGroups()).withRecent(null);
+            return cluster.image().remoteLogs().clock().backupWallMs() == 0 ? NOTHING : NOTHING.withRecent(null);
+        });
     }
 
     /// The image is taken after groups and schemas, so that it has the topics of all offsets, and the latest uploads.
-    private Promise<StoreResult<Backup>> collect(Backup previous, long wallMs) {
+    private Task<Backup> collect(Backup previous, long wallMs) {
         var stale = new ArrayList<String>();
         var schemas = schemaLog.read(previous.schemas());
         var collected = GroupCollection.collect(cluster, previous.groups())
-                .flatMap(groups -> schemas.map(read -> {
+                .flatMap(groups -> schemas.result().map(read -> {
                     if (groups.stale() > 0)
                         stale.add("%d groups, whose coordinators do not respond".formatted(groups.stale()));
-                    if (read instanceof StoreResult.Failed<SchemaRecords>(var failure))
+                    if (read instanceof Result.Failed<SchemaRecords>(var failure))
                         stale.add("the topic _schemas (%s)".formatted(failure.message()));
-                    var records = read instanceof StoreResult.Success<SchemaRecords>(var current)
-                            ? current
-                            : previous.schemas();
+                    var records =
+                            read instanceof Result.Success<SchemaRecords>(var current) ? current : previous.schemas();
                     return new Backup(
                             cluster.image(),
                             wallMs,
@@ -136,10 +131,10 @@ final class BackupWriter {
                             records,
                             cluster.topicDefaults());
                 }));
-        var completed = collected.flatMap(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
+        var completed = collected.then(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
                 ? new HistoryCollection(cluster, config, withoutMissingParts(previous), backup, stale)
                         .run(nodeId, isUrgent, stored, schemaLog.reads())
-                : Promise.completed(StoreResult.of(backup)));
+                : Task.of(backup));
         completed.thenAccept(_ -> reportStale(stale));
         return completed;
     }
@@ -171,32 +166,30 @@ final class BackupWriter {
         return staleParts;
     }
 
-    private Promise<StoreResult<StoreClock>> write(Backup backup, List<BackupKey> existing) {
+    private Task<StoreClock> write(Backup backup, List<BackupKey> existing) {
         var image = backup.image();
         long wallMs = backup.wallMs();
         var key = BackupKey.of(image, wallMs, nodeId);
         // under the same key, a failure would damage or delete a good backup
-        if (key.equals(lastKey) || existing.contains(key)) return Promise.completed(StoreResult.of(StoreClock.NONE));
+        if (key.equals(lastKey) || existing.contains(key)) return Task.of(StoreClock.NONE);
 
-        return stored.write(key, backup, permissions.mayWrite()).flatMap(result -> {
-            boolean isWritten = result instanceof StoreResult.Success<Boolean>;
+        return stored.write(key, backup, permissions.mayWrite()).handle(result -> {
+            boolean isWritten = result instanceof Result.Success<Boolean>;
             if (isWritten) {
                 lastKey = key;
                 last = backup;
                 restored = null;
             }
             // what is left of a failed backup would pile up while backups fail
-            var obsolete = isWritten
-                    ? retention.obsolete(existing, key, image)
-                    : Promise.completed(StoreResult.of(List.of(key)));
-            return StoreResult.then(
-                    obsolete, keys -> delete(keys).map(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs))));
+            var obsolete = isWritten ? retention.obsolete(existing, key, image) : Task.of(List.of(key));
+            return obsolete.then(keys ->
+                    delete(keys).mapResult(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs))));
         });
     }
 
     /// What cannot be deleted now is listed again for the next backup.
-    private Promise<List<StoreResult<Boolean>>> delete(List<BackupKey> keys) {
-        return Promise.allOf(
+    private Task<?> delete(List<BackupKey> keys) {
+        return Task.allOf(
                 permissions.mayDelete().getAsBoolean()
                         ? keys.stream().limit(MAX_DELETIONS).map(stored::delete).toList()
                         : List.of());

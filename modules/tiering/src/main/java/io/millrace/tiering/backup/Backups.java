@@ -6,14 +6,14 @@ import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.delay.DelayLogSweep;
@@ -58,7 +58,7 @@ public final class Backups {
     private boolean isFlushing;
 
     /// The flushes that wait for the next backup.
-    private final List<Promise<StoreResult<Long>>> waiting = new ArrayList<>();
+    private final List<Task<Long>> waiting = new ArrayList<>();
 
     /// Of the newest backup; without one, the start of this node. Read by the thread that collects metrics.
     private volatile long backupWallMs;
@@ -124,14 +124,13 @@ public final class Backups {
                 || access.image().clusterId().isEmpty()) return;
         isComparing = true;
         var compared = access.holds().isCurrent() && access.check().mayWrite()
-                ? Steps.done()
-                : newer.find()
-                        .map(result -> result.map(_ -> {
-                            startRound();
-                            return true;
-                        }));
-        StoreResult.then(compared, _ -> access.holds().refresh(access)).thenAccept(result -> {
-            if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) {
+                ? Task.done()
+                : newer.find().map(_ -> {
+                    startRound();
+                    return true;
+                });
+        compared.then(_ -> access.holds().refresh(access)).thenAccept(result -> {
+            if (!(result instanceof Result.Failed<Boolean>(var failure))) {
                 isComparing = false;
                 failedComparisons = 0;
                 return;
@@ -162,15 +161,14 @@ public final class Backups {
     }
 
     /// Fails unless a flush can work: the store responds and is this cluster's, and the quorum responds.
-    public Promise<StoreResult<Boolean>> probe() {
+    public Task<Boolean> probe() {
         var owner = new StoredBackups(access.store(), access.loop(), access::onFileThread).owner();
-        return StoreResult.then(
-                access.latestImage(),
-                image -> owner.map(result -> result.flatMap(id -> id.equals(image.clusterId())
+        return access.latestImage()
+                .then(image -> owner.tryMap(id -> id.equals(image.clusterId())
                                 && !access.holds().isBehind()
-                        ? StoreResult.of(true)
-                        : StoreResult.failed(
-                                StoreFailure.Kind.REFUSED, "the store is not this cluster's, or has a newer backup"))));
+                        ? Result.of(true)
+                        : Result.failed(
+                                Failure.Kind.REFUSED, "the store is not this cluster's, or has a newer backup")));
     }
 
     /// A flush that this node runs.
@@ -181,15 +179,15 @@ public final class Backups {
     /// Takes a backup of the current image, also if another node is on duty.
     ///
     /// @return its wall time
-    Promise<StoreResult<Long>> takeNow() {
-        var taken = new Promise<StoreResult<Long>>();
+    Task<Long> takeNow() {
+        var taken = new Task<Long>();
         waiting.add(taken);
         schedule.onDemand();
         return taken;
     }
 
     /// The same, but the backup keeps recent commits even if leaders or coordinators are missing.
-    Promise<StoreResult<Long>> takeUrgently() {
+    Task<Long> takeUrgently() {
         writer.setUrgent(true);
         var taken = takeNow();
         taken.thenAccept(_ -> writer.setUrgent(false));
@@ -210,12 +208,12 @@ public final class Backups {
         waiting.clear();
         if (flushes.isEmpty() && !isResponsible()) return Promise.completed(false);
         isFlushing = !flushes.isEmpty();
-        return runRound().map(result -> {
+        return runRound().result().map(result -> {
             var wallMs = result.<Long>flatMap(clock -> clock.backupWallMs() == 0
-                    ? StoreResult.failed(
-                            StoreFailure.Kind.UNAVAILABLE,
+                    ? Result.failed(
+                            Failure.Kind.UNAVAILABLE,
                             "the store may have a newer backup; see `millrace storage status`")
-                    : StoreResult.of(clock.backupWallMs()));
+                    : Result.of(clock.backupWallMs()));
             if (isFlushing) writer.pinLast();
             flushes.forEach(flush -> flush.complete(wallMs));
             isFlushing = false;
@@ -223,20 +221,19 @@ public final class Backups {
         });
     }
 
-    private Promise<StoreResult<StoreClock>> runRound() {
+    private Task<StoreClock> runRound() {
         boolean isReadOnly = access.config().isReadOnly();
         if (!isReadOnly && !(access.check().mayWrite() && access.holds().isCurrent()))
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.UNAVAILABLE, "the store cannot be used: " + access.uploadProblem()));
+            return Task.failed(Failure.Kind.UNAVAILABLE, "the store cannot be used: " + access.uploadProblem());
         var round = isReadOnly
                 ? follower.follow()
                 : writer.backUp(access.context().clock().wallMs());
-        return round.map(result -> {
+        return round.mapResult(result -> {
             // a backup also needs listings, which the checks try only once
             if (!isReadOnly) access.check().onPut(ObjectKeys.BACKUPS, result.map(_ -> true));
             var work = isReadOnly ? "following the backups" : "taking backups";
             switch (result) {
-                case StoreResult.Success<StoreClock>(var clock) -> {
+                case Result.Success<StoreClock>(var clock) -> {
                     if (isFailing) LOG.info("{} works again", work);
                     duty.onOwnBackup(clock);
                     if (clock.backupWallMs() != 0)
@@ -246,12 +243,12 @@ public final class Backups {
                                         recent.delayLogs().values()));
                     advance(clock);
                 }
-                case StoreResult.Failed<StoreClock>(var failure) -> {
+                case Result.Failed<StoreClock>(var failure) -> {
                     if (!isFailing) LOG.warn("{} fails: {}", work, failure.message());
                 }
             }
             if (!access.holds().isCurrent()) compare();
-            isFailing = result instanceof StoreResult.Failed<StoreClock>;
+            isFailing = result instanceof Result.Failed<StoreClock>;
             return result;
         });
     }
@@ -273,42 +270,42 @@ public final class Backups {
     /// the partitions are open and the coordinators loaded. Repeat it unless the failure is a refusal.
     ///
     /// @param backup that of the plan
-    public Promise<StoreResult<Boolean>> restoreState(Backup backup) {
+    public Task<Boolean> restoreState(Backup backup) {
         if (!access.config().isReadOnly()) writer.onRestored(backup);
-        List<Supplier<Promise<StoreResult<Boolean>>>> steps = List.of(
+        List<Supplier<Task<Boolean>>> steps = List.of(
                 () -> naming("the schemas", schemaLog.write(backup.schemas())),
                 () -> naming(
                         "the offsets of groups",
-                        restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)),
+                        restoreGroups(backup.restoredGroups()).tryMap(GroupRestore::outcomeOf)),
                 () -> naming("the delayed records", restoreDelayed(backup, UnaryOperator.identity())));
-        return Steps.forEach(steps, Supplier::get);
+        return Task.forEach(steps, Supplier::get);
     }
 
-    private static Promise<StoreResult<Boolean>> naming(String part, Promise<StoreResult<Boolean>> work) {
-        return work.map(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
-                ? StoreResult.failed(failure.kind(), "%s (%s)".formatted(part, failure.message()))
+    private static Task<Boolean> naming(String part, Task<Boolean> work) {
+        return work.mapResult(result -> result instanceof Result.Failed<Boolean>(var failure)
+                ? Result.failed(failure.kind(), "%s (%s)".formatted(part, failure.message()))
                 : result);
     }
 
     /// Stores the delayed records that the backup of a plan owes. Can be repeated.
     ///
     /// @param newIds maps the id of a topic in the backup to its id here
-    public Promise<StoreResult<Boolean>> restoreDelayed(Backup backup, UnaryOperator<Uuid> newIds) {
+    public Task<Boolean> restoreDelayed(Backup backup, UnaryOperator<Uuid> newIds) {
         var recent = backup.recent();
-        if (recent == null || recent.targets().isEmpty()) return Steps.done();
+        if (recent == null || recent.targets().isEmpty()) return Task.done();
         return topics.createInternal(access.shard(), TopicNameRules.DELAYED_RECORDS)
-                .flatMap(code -> code == Errors.NONE
+                .then(code -> code == Errors.NONE
                         ? DelayedRestore.write(
                                 cluster, new DelayLogStore(access.store(), access.loop()), backup, newIds)
                         : LeaderReads.unavailable("their log cannot be created: " + code));
     }
 
     /// See [SchemaRecords#versionsMissingIn].
-    public Promise<StoreResult<List<String>>> missingSchemas(Backup backup) {
-        return StoreResult.then(
-                schemaLog.read(SchemaRecords.NONE),
-                present -> access.onFileThread(
-                        () -> StoreResult.of(backup.schemas().versionsMissingIn(present))));
+    public Task<List<String>> missingSchemas(Backup backup) {
+        return schemaLog
+                .read(SchemaRecords.NONE)
+                .then(present ->
+                        access.onFileThread(() -> Result.of(backup.schemas().versionsMissingIn(present))));
     }
 
     /// Gives groups their offsets during a restore. Can be repeated.

@@ -10,12 +10,13 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
-import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.Hold;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.read.StoredObjects;
@@ -87,25 +88,25 @@ public final class ClusterFlush {
     /// @param uploadTime after this time the backup is taken, with what has been uploaded
     public Promise<StorageAnswer.Flushed> run(Predicate<PartitionState> isWanted, Duration uploadTime) {
         long startNs = access.nowNs();
-        var listed = StoreResult.then(access.latestImage(), image -> {
+        var listed = access.latestImage().then(image -> {
             image.topics().forEach(topic -> add(topic, isWanted));
             wanted.addAll(pending.keySet());
             return image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty() || pending.isEmpty()
-                    ? Steps.done()
+                    ? Task.done()
                     : takeCut();
         });
-        var uploaded = StoreResult.then(listed, _ -> {
+        var uploaded = listed.then(_ -> {
             hopefulNs = access.nowNs();
-            return Steps.whileTrue(
+            return Task.whileTrue(
                     () -> !pending.isEmpty()
                             && access.nowNs() - hopefulNs < PATIENCE_NS
                             && access.nowNs() - startNs < uploadTime.toNanos(),
                     this::askLeaders);
         });
-        var reported = StoreResult.then(uploaded, _ -> backUp(access.nowNs())).flatMap(result -> {
+        var reported = uploaded.then(_ -> backUp(access.nowNs())).result().flatMap(result -> {
             reportPending();
             switch (result) {
-                case StoreResult.Success<Long>(var wallMs) -> {
+                case Result.Success<Long>(var wallMs) -> {
                     backupWallMs = wallMs;
                     var rolledBack = rolledBackTopics();
                     if (!rolledBack.isEmpty())
@@ -113,10 +114,10 @@ public final class ClusterFlush {
                     backups.staleParts()
                             .forEach(part -> problems.add("the backup has the last known state of " + part));
                 }
-                case StoreResult.Failed<Long>(var failure) -> problems.add("no backup was taken: " + failure.message());
+                case Result.Failed<Long>(var failure) -> problems.add("no backup was taken: " + failure.message());
             }
             // last, because a node that is not on duty soon forgets its backup
-            return result instanceof StoreResult.Success<Long> ? reportMissing() : Promise.completed(true);
+            return result instanceof Result.Success<Long> ? reportMissing() : Promise.completed(true);
         });
         return reported.map(_ -> {
             isDone = true;
@@ -126,13 +127,13 @@ public final class ClusterFlush {
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
     /// backup tells whether that matters.
-    private Promise<StoreResult<Boolean>> takeCut() {
-        return backups.takeNow().map(result -> {
-            if (result instanceof StoreResult.Success<Long>)
+    private Task<Boolean> takeCut() {
+        return backups.takeNow().mapResult(result -> {
+            if (result instanceof Result.Success<Long>)
                 backups.last()
                         .map(Backup::recent)
                         .ifPresent(recent -> cut.putAll(recent.cuts().positions()));
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
@@ -166,7 +167,7 @@ public final class ClusterFlush {
                 || image.remoteLogs().ofTopic(topic.id()).values().stream().anyMatch(RemoteLog::hasRecords);
     }
 
-    private Promise<StoreResult<Boolean>> askLeaders() {
+    private Task<Boolean> askLeaders() {
         var image = access.image();
         var byLeader = new TreeMap<Integer, List<StorageQuery.Upload.Target>>();
         pending.keySet().removeIf(id -> image.partition(id).isEmpty());
@@ -185,7 +186,7 @@ public final class ClusterFlush {
                         hopefulNs = access.nowNs();
                     return access.after(pending.isEmpty() ? 0 : POLL_NS);
                 })
-                .map(StoreResult::of);
+                .asTask();
     }
 
     private Promise<Boolean> ask(int node, List<StorageQuery.Upload.Target> targets) {
@@ -225,15 +226,15 @@ public final class ClusterFlush {
         if (records == 0) pending.remove(progress.partition());
     }
 
-    private Promise<StoreResult<Long>> backUp(long firstAttemptNs) {
+    private Task<Long> backUp(long firstAttemptNs) {
         boolean isLastAttempt = access.nowNs() - firstAttemptNs >= PATIENCE_NS;
         return (isLastAttempt ? backups.takeUrgently() : backups.takeNow())
-                .flatMap(result -> (result instanceof StoreResult.Success<Long>
+                .handle(result -> (result instanceof Result.Success<Long>
                                         && backups.staleParts().isEmpty()
                                         && rolledBackTopics().isEmpty())
                                 || isLastAttempt
-                        ? Promise.completed(result)
-                        : access.after(PATIENCE_NS / 3).flatMap(_ -> backUp(firstAttemptNs)));
+                        ? Task.completed(result)
+                        : access.after(PATIENCE_NS / 3).then(_ -> backUp(firstAttemptNs)));
     }
 
     /// A backup that names missing objects cannot be restored. Leaders take a while to place their holds, so
@@ -241,16 +242,16 @@ public final class ClusterFlush {
     private Promise<Boolean> reportMissing() {
         long startNs = access.nowNs();
         var missing = new LinkedHashSet<PartitionId>();
-        var checked = StoreResult.then(
-                access.holds().refresh(access),
-                _ -> Steps.forEachConcurrently(
+        var checked = access.holds()
+                .refresh(access)
+                .then(_ -> Task.forEachConcurrently(
                         List.copyOf(wanted),
                         MANIFESTS_AT_A_TIME,
                         id -> access.nowNs() - startNs >= PATIENCE_NS
-                                ? Steps.done()
-                                : hasManifest(id).map(result -> result.map(isThere -> isThere || missing.add(id)))));
-        return checked.map(result -> {
-            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                                ? Task.done()
+                                : hasManifest(id).map(isThere -> isThere || missing.add(id))));
+        return checked.result().map(result -> {
+            if (result instanceof Result.Failed<Boolean>(var failure))
                 problems.add("the backup could not be checked: " + failure.message());
             wanted.stream()
                     .filter(id -> access.holds().has(Hold.Reason.MISSING, id))
@@ -264,14 +265,14 @@ public final class ClusterFlush {
     }
 
     /// Also true if the partition needs none, or has changed meanwhile.
-    private Promise<StoreResult<Boolean>> hasManifest(PartitionId id) {
+    private Task<Boolean> hasManifest(PartitionId id) {
         var log = access.image().remoteLogs().of(id);
         var named = log.objects();
-        if (named == null || !log.hasRecords()) return Steps.done();
+        if (named == null || !log.hasRecords()) return Task.done();
         var stored = new StoredObjects(access.store(), access.loop(), id);
-        return Steps.find(() -> stored.manifest(named.manifest()))
-                .map(result -> result.map(found -> found.isPresent()
-                        || !log.equals(access.image().remoteLogs().of(id))));
+        return ConfirmedRead.find(() -> stored.manifest(named.manifest()))
+                .map(found -> found.isPresent()
+                        || !log.equals(access.image().remoteLogs().of(id)));
     }
 
     private void reportPending() {

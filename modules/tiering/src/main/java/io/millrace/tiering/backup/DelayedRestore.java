@@ -6,12 +6,10 @@ import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.LogRecord;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.delay.OwedRecords;
 import java.util.ArrayList;
@@ -49,44 +47,40 @@ final class DelayedRestore {
     }
 
     /// See [Backups#restoreDelayed].
-    static Promise<StoreResult<Boolean>> write(
-            ClusterClient cluster, DelayLogStore store, Backup backup, UnaryOperator<Uuid> newIds) {
+    static Task<Boolean> write(ClusterClient cluster, DelayLogStore store, Backup backup, UnaryOperator<Uuid> newIds) {
         var recent = backup.recent();
-        if (recent == null || recent.targets().isEmpty()) return Steps.done();
+        if (recent == null || recent.targets().isEmpty()) return Task.done();
         var topic = cluster.image().topic(TopicNameRules.DELAYED_RECORDS);
         if (topic.isEmpty()) return LeaderReads.unavailable("their log does not exist yet");
         var restore = new DelayedRestore(cluster, backup, topic.get(), newIds);
-        return Steps.forEach(
+        return Task.forEach(
                 List.copyOf(recent.delayLogs().entrySet()),
-                copy -> StoreResult.then(
-                        OwedRecords.forEach(store, copy.getKey(), copy.getValue(), recent.targets(), restore::add),
-                        _ -> restore.flush()));
+                copy -> OwedRecords.forEach(store, copy.getKey(), copy.getValue(), recent.targets(), restore::add)
+                        .then(_ -> restore.flush()));
     }
 
-    private Promise<StoreResult<Boolean>> add(DelayLogEntry.Stored original, List<LogRecord> records) {
-        return Steps.forEach(records, record -> {
+    private Task<Boolean> add(DelayLogEntry.Stored original, List<LogRecord> records) {
+        return Task.forEach(records, record -> {
             long bytes = BatchBuilder.maxSizeOf(record);
-            return (pendingBytes + bytes > MAX_PENDING_BYTES ? flush() : Steps.done())
-                    .map(result -> result.map(_ -> {
-                        pendingBytes += bytes;
-                        return pending.computeIfAbsent(
-                                        original.target(),
-                                        target -> new Pending(
-                                                target, original.source().codec(), new ArrayList<>()))
-                                .records()
-                                .add(record);
-                    }));
+            return (pendingBytes + bytes > MAX_PENDING_BYTES ? flush() : Task.done()).map(_ -> {
+                pendingBytes += bytes;
+                return pending.computeIfAbsent(
+                                original.target(),
+                                target -> new Pending(target, original.source().codec(), new ArrayList<>()))
+                        .records()
+                        .add(record);
+            });
         });
     }
 
-    private Promise<StoreResult<Boolean>> flush() {
+    private Task<Boolean> flush() {
         var batches = List.copyOf(pending.values());
         pending.clear();
         pendingBytes = 0;
-        return Steps.forEachConcurrently(batches, APPENDS_AT_A_TIME, this::append);
+        return Task.forEachConcurrently(batches, APPENDS_AT_A_TIME, this::append);
     }
 
-    private Promise<StoreResult<Boolean>> append(Pending owed) {
+    private Task<Boolean> append(Pending owed) {
         var target = new PartitionId(
                 newIds.apply(owed.target().topicId()), owed.target().index());
         var log = new PartitionId(
@@ -99,6 +93,6 @@ final class DelayedRestore {
         var batch = new BatchBuilder().add(DelayLogCodec.encode(entry, backup.wallMs()));
         owed.records().forEach(batch::add);
         return cluster.append(log, batch.build())
-                .flatMap(code -> code == Errors.NONE ? Steps.done() : LeaderReads.unavailable(code.name()));
+                .then(code -> code == Errors.NONE ? Task.done() : LeaderReads.unavailable(code.name()));
     }
 }

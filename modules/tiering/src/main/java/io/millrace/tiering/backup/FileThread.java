@@ -1,8 +1,7 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Failure;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import java.io.IOException;
 
@@ -12,16 +11,15 @@ public interface FileThread {
     /// Runs the work at once, for a thread that may block.
     FileThread CALLER = new FileThread() {
         @Override
-        public <T> Promise<StoreResult<T>> run(StoreAccess.BlockingWork<T> work) {
+        public <T> Task<T> run(StoreAccess.BlockingWork<T> work) {
             try {
-                return Promise.completed(work.run());
+                return Task.completed(work.run());
             } catch (IOException e) {
-                return Promise.completed(
-                        StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, String.valueOf(e.getMessage())));
+                return Task.failed(Failure.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
             }
         }
     };
 
     /// The promise completes on the loop of the caller.
-    <T> Promise<StoreResult<T>> run(StoreAccess.BlockingWork<T> work);
+    <T> Task<T> run(StoreAccess.BlockingWork<T> work);
 }

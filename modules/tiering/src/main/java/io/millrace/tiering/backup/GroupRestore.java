@@ -1,10 +1,10 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.request.ConcurrencyLimiter;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,13 +62,13 @@ final class GroupRestore {
         return Promise.allOf(requests).map(_ -> failed);
     }
 
-    static StoreResult<Boolean> outcomeOf(Map<String, Errors> failedGroups) {
-        if (failedGroups.isEmpty()) return StoreResult.of(true);
+    static Result<Boolean> outcomeOf(Map<String, Errors> failedGroups) {
+        if (failedGroups.isEmpty()) return Result.of(true);
         var first = failedGroups.entrySet().iterator().next();
         var kind = first.getValue().exception() instanceof RetriableException
-                ? StoreFailure.Kind.UNAVAILABLE
-                : StoreFailure.Kind.REFUSED;
-        return StoreResult.failed(
+                ? Failure.Kind.UNAVAILABLE
+                : Failure.Kind.REFUSED;
+        return Result.failed(
                 kind, "group %s: %s".formatted(first.getKey(), first.getValue().name()));
     }
 

@@ -3,9 +3,9 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.request.coordinator.CoordinatorRuntime;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.cut.CommitSet;
 import io.millrace.tiering.cut.Cut;
@@ -56,24 +56,19 @@ final class HistoryCollection {
     }
 
     /// @param isUrgent see [CutComparison#extend]
-    Promise<StoreResult<Backup>> run(int nodeId, boolean isUrgent, StoredBackups stored, LeaderReads reads) {
+    Task<Backup> run(int nodeId, boolean isUrgent, StoredBackups stored, LeaderReads reads) {
         // with thousands of producers, comparing takes too long for an event loop
         var fileThread = stored.fileThread();
-        var compared = StoreResult.then(
-                fileThread.run(() -> StoreResult.of(sampleRequest())),
-                request -> new CutCollection(cluster, backup.image(), backup.wallMs(), nodeId)
+        var compared = fileThread
+                .run(() -> Result.of(sampleRequest()))
+                .then(request -> new CutCollection(cluster, backup.image(), backup.wallMs(), nodeId)
                         .run(request)
-                        .flatMap(cut -> fileThread.run(() -> StoreResult.of(compare(cut, isUrgent)))));
-        return StoreResult.then(
-                compared,
-                found -> copyDelayLogs(
-                                found.cut(),
-                                deliveredMs(found.timelines(), found.rollback()),
-                                stored.delayLogs(),
-                                reads)
-                        .map(copies -> StoreResult.of(backup.withOffsets(offsetsAt(found.cut()))
-                                .withRecent(new RecentHistory(
-                                        found.cuts(), found.timelines(), copies, Map.of(), List.copyOf(staleParts))))));
+                        .then(cut -> fileThread.run(() -> Result.of(compare(cut, isUrgent)))));
+        return compared.then(found -> copyDelayLogs(
+                        found.cut(), deliveredMs(found.timelines(), found.rollback()), stored.delayLogs(), reads)
+                .then(copies -> Task.of(backup.withOffsets(offsetsAt(found.cut()))
+                        .withRecent(new RecentHistory(
+                                found.cuts(), found.timelines(), copies, Map.of(), List.copyOf(staleParts))))));
     }
 
     private record Comparison(
@@ -163,12 +158,12 @@ final class HistoryCollection {
         var topic = backup.image().topic(TopicNameRules.DELAYED_RECORDS).orElse(null);
         if (topic == null) return Promise.completed(copies);
         var failures = new ArrayList<String>();
-        return Steps.forEachConcurrently(
+        return Task.forEachConcurrently(
                         IntStream.range(0, topic.partitions().size()).boxed().toList(), LOGS_AT_A_TIME, index -> {
                             var known = before.delayLogs().getOrDefault(index, DelayLogCopy.EMPTY);
                             var offsets = cut.sample().delayLogs().get(index);
                             copies.put(index, new DelayLogCopy(known.parts(), false));
-                            if (offsets == null) return Steps.done();
+                            if (offsets == null) return Task.done();
                             var source = new DelayLogCopier.Source(
                                     backup.image().clusterId(),
                                     index,
@@ -176,13 +171,14 @@ final class HistoryCollection {
                                     cut.wallMs(),
                                     offset -> reads.batches(new PartitionId(topic.id(), index), offset));
                             var copier = new DelayLogCopier(store, source, known, deliveredMs);
-                            return copier.run().map(result -> {
-                                if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                            return copier.run().mapResult(result -> {
+                                if (result instanceof Result.Failed<Boolean>(var failure))
                                     failures.add(failure.message());
                                 copies.put(index, copier.copy());
-                                return StoreResult.of(true);
+                                return Result.of(true);
                             });
                         })
+                .result()
                 .map(_ -> {
                     if (!copies.values().stream().allMatch(DelayLogCopy::isCurrent))
                         failures.add("not all are copied yet");

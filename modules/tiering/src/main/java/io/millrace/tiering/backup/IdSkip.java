@@ -5,10 +5,8 @@ import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.request.AutoTopicCreator;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,37 +29,37 @@ final class IdSkip {
     /// Skips once for as long as there are newer backups, although a running clone adds to them.
     ///
     /// @param newer the newest first
-    Promise<StoreResult<Boolean>> onCompared(List<BackupKey> newer) {
+    Task<Boolean> onCompared(List<BackupKey> newer) {
         if (newer.isEmpty()) isDone = false;
         if (newer.isEmpty() || isDone || !access.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS))
-            return Steps.done();
-        return StoreResult.then(stored.readNewest(newer), search -> {
+            return Task.done();
+        return stored.readNewest(newer).then(search -> {
             var backup = search.backup();
             var latest = backup == null ? access.image() : backup.image();
-            return StoreResult.then(createSchemas(latest), _ -> skip(latest));
+            return createSchemas(latest).then(_ -> skip(latest));
         });
     }
 
     /// The epoch of that topic is what tells the registry of the loss.
-    private Promise<StoreResult<Boolean>> createSchemas(ClusterImage latest) {
-        if (latest.topic(TopicNameRules.SCHEMAS).isEmpty()) return Steps.done();
+    private Task<Boolean> createSchemas(ClusterImage latest) {
+        if (latest.topic(TopicNameRules.SCHEMAS).isEmpty()) return Task.done();
         return topics.createSchemas(access.shard())
-                .flatMap(code -> code == Errors.NONE
-                        ? Steps.done()
+                .then(code -> code == Errors.NONE
+                        ? Task.done()
                         : LeaderReads.unavailable("the topic _schemas cannot be created: " + code));
     }
 
-    private Promise<StoreResult<Boolean>> skip(ClusterImage latest) {
+    private Task<Boolean> skip(ClusterImage latest) {
         var context = access.context();
         var command = new StoreCommand.SkipIds(
                 context.nodeId(),
                 latest.properties().nextProducerId(),
                 context.clock().wallMs());
-        return context.peers().sendCommand(command, access.loop()).flatMap(response -> {
+        return context.peers().sendCommand(command, access.loop()).then(response -> {
             if (response instanceof ControllerResponse.Refused refused)
                 return LeaderReads.unavailable("the ids of the newer backups were not skipped: " + refused.message());
             isDone = true;
-            return access.latestImage().map(result -> result.map(_ -> true));
+            return access.latestImage().map(_ -> true);
         });
     }
 }

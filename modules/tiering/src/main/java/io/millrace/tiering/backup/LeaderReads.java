@@ -2,10 +2,10 @@ package io.millrace.tiering.backup;
 
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.wire.ZeroCopyRecords;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,7 +34,7 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
     private static final int FETCH_WAIT_MS = 500;
 
     /// The batches from `offset` on; the last may be incomplete.
-    Promise<StoreResult<ByteBuffer>> batches(PartitionId id, long offset) {
+    Task<ByteBuffer> batches(PartitionId id, long offset) {
         return fetch(
                 id,
                 offset,
@@ -44,7 +44,7 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
     }
 
     /// @param parser runs on a file thread
-    <T> Promise<StoreResult<T>> fetch(PartitionId id, long offset, Function<PartitionData, T> parser) {
+    <T> Task<T> fetch(PartitionId id, long offset, Function<PartitionData, T> parser) {
         var wanted = new FetchTopic()
                 .setTopicId(id.topicId())
                 .setPartitions(List.of(new FetchPartition()
@@ -56,8 +56,8 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
                 .setMinBytes(1)
                 .setMaxWaitMs(FETCH_WAIT_MS)
                 .setTopics(List.of(wanted));
-        return StoreResult.then(
-                askLeader(id, ApiKeys.FETCH, FETCH_VERSION, request, FetchResponseData.class), response -> {
+        return askLeader(id, ApiKeys.FETCH, FETCH_VERSION, request, FetchResponseData.class)
+                .then(response -> {
                     if (response.responses().isEmpty())
                         return unavailable(Errors.forCode(response.errorCode()).name());
                     var partition = response.responses().getFirst().partitions().getFirst();
@@ -67,31 +67,30 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
     }
 
     /// The response of this node itself has a part of a file instead of bytes.
-    private <T> Promise<StoreResult<T>> parse(PartitionData partition, Function<PartitionData, T> parser) {
+    private <T> Task<T> parse(PartitionData partition, Function<PartitionData, T> parser) {
         var file = partition.records() instanceof ZeroCopyRecords(var _, FileSlice slice) ? slice : null;
         var parsed = fileThread.<T>run(() -> {
             if (file != null) partition.setRecords(MemoryRecords.readableRecords(file.readFully()));
             try {
-                return StoreResult.of(parser.apply(partition));
+                return Result.of(parser.apply(partition));
             } catch (KafkaException e) {
-                return StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
+                return Result.failed(Failure.Kind.INVALID, String.valueOf(e.getMessage()));
             }
         });
         if (file != null) parsed.thenAccept(_ -> file.release());
         return parsed;
     }
 
-    <R extends ApiMessage> Promise<StoreResult<R>> askLeader(
+    <R extends ApiMessage> Task<R> askLeader(
             PartitionId id, ApiKeys api, int version, ApiMessage request, Class<R> type) {
         var state = cluster.image().partition(id).filter(PartitionState::hasLeader);
         if (state.isEmpty()) return unavailable("it has no leader");
         return cluster.send(state.get().leader(), api, version, request, type)
-                .flatMap(response -> response.isPresent()
-                        ? Promise.completed(StoreResult.of(response.get()))
-                        : unavailable("its leader does not respond"));
+                .then(response ->
+                        response.isPresent() ? Task.of(response.get()) : unavailable("its leader does not respond"));
     }
 
-    static <T> Promise<StoreResult<T>> unavailable(String reason) {
-        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
+    static <T> Task<T> unavailable(String reason) {
+        return Task.failed(Failure.Kind.UNAVAILABLE, reason);
     }
 }

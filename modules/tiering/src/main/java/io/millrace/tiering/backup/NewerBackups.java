@@ -1,11 +1,10 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,23 +43,18 @@ public final class NewerBackups {
 
     /// Compares the backups with the metadata, and tells the [Holds]. Fails until the ids of newer backups are
     /// skipped, so these cannot be discarded before.
-    public Promise<StoreResult<List<BackupKey>>> find() {
+    public Task<List<BackupKey>> find() {
         if (access.image().remoteLogs().isRecovering())
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.UNAVAILABLE, "the recovered cluster has not read its newest backup yet"));
+            return Task.failed(Failure.Kind.UNAVAILABLE, "the recovered cluster has not read its newest backup yet");
         // an empty listing of a folder that is not mounted yet proves nothing
         if (!access.check().mayWrite())
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.UNAVAILABLE, access.check().status().problem()));
-        var compared = StoreResult.then(stored.listOf(access.image().clusterId()), this::newerOf)
-                .map(result -> result.map(this::report));
-        return StoreResult.then(
-                compared,
-                newer -> ids.onCompared(newer)
-                        .map(result -> result.map(_ -> {
-                            areIdsChecked = true;
-                            return newer;
-                        })));
+            return Task.failed(Failure.Kind.UNAVAILABLE, access.check().status().problem());
+        var compared =
+                stored.listOf(access.image().clusterId()).then(this::newerOf).map(this::report);
+        return compared.then(newer -> ids.onCompared(newer).map(_ -> {
+            areIdsChecked = true;
+            return newer;
+        }));
     }
 
     /// Whether this node has looked for newer backups since its start, and has skipped their ids. A read-only
@@ -69,16 +63,15 @@ public final class NewerBackups {
         return areIdsChecked || access.config().isReadOnly();
     }
 
-    private Promise<StoreResult<List<BackupKey>>> newerOf(List<BackupKey> keys) {
+    private Task<List<BackupKey>> newerOf(List<BackupKey> keys) {
         var newer = new ArrayList<BackupKey>();
-        if (keys.stream().allMatch(this::isKnown)) return Promise.completed(StoreResult.of(newer));
+        if (keys.stream().allMatch(this::isKnown)) return Task.of(newer);
         // this node may only be behind the controller
-        return StoreResult.then(
-                        access.latestImage(),
-                        _ -> Steps.forEach(
-                                keys.stream().sorted(Comparator.reverseOrder()).toList(),
-                                key -> isNewer(key).map(result -> result.map(isNewer -> isNewer && newer.add(key)))))
-                .map(result -> result.map(_ -> newer));
+        return access.latestImage()
+                .then(_ -> Task.forEach(
+                        keys.stream().sorted(Comparator.reverseOrder()).toList(),
+                        key -> isNewer(key).map(isNewer -> isNewer && newer.add(key))))
+                .map(_ -> newer);
     }
 
     private boolean isKnown(BackupKey key) {
@@ -89,14 +82,13 @@ public final class NewerBackups {
     }
 
     /// Within one tick of the clock only the contents tell, because indexes are used again after a snapshot.
-    private Promise<StoreResult<Boolean>> isNewer(BackupKey key) {
-        if (isKnown(key)) return Promise.completed(StoreResult.of(false));
-        if (found.contains(key) || key.hasNewerImageThan(BackupKey.of(access.image(), 0, 0))) return Steps.done();
-        return stored.readNewest(List.of(key))
-                .map(result -> result.map(search -> {
-                    var backup = search.backup();
-                    return backup == null ? search.needsNewerRelease() : hasMore(backup.image(), access.image());
-                }));
+    private Task<Boolean> isNewer(BackupKey key) {
+        if (isKnown(key)) return Task.of(false);
+        if (found.contains(key) || key.hasNewerImageThan(BackupKey.of(access.image(), 0, 0))) return Task.done();
+        return stored.readNewest(List.of(key)).map(search -> {
+            var backup = search.backup();
+            return backup == null ? search.needsNewerRelease() : hasMore(backup.image(), access.image());
+        });
     }
 
     private static boolean hasMore(ClusterImage backup, ClusterImage image) {
@@ -125,18 +117,18 @@ public final class NewerBackups {
     }
 
     /// Like [#find], but watches the newer backups for a while, and fails if a running cluster adds to them.
-    public Promise<StoreResult<List<BackupKey>>> findAbandoned() {
-        return StoreResult.then(find(), first -> {
+    public Task<List<BackupKey>> findAbandoned() {
+        return find().then(first -> {
             long waitNs = first.isEmpty()
                     ? 0
                     : foundNs + SILENT_TICKS * access.config().tick().toNanos() - access.nowNs();
             return access.after(waitNs)
-                    .flatMap(_ -> find())
-                    .map(result -> result.flatMap(second -> first.containsAll(second)
-                            ? StoreResult.of(second)
-                            : StoreResult.failed(
-                                    StoreFailure.Kind.REFUSED,
-                                    "a clone of this cluster is running, and takes backups. Stop one of the two")));
+                    .then(_ -> find())
+                    .tryMap(second -> first.containsAll(second)
+                            ? Result.of(second)
+                            : Result.failed(
+                                    Failure.Kind.REFUSED,
+                                    "a clone of this cluster is running, and takes backups. Stop one of the two"));
         });
     }
 }

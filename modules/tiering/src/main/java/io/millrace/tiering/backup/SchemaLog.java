@@ -6,10 +6,9 @@ import io.millrace.client.read.CommittedRecords;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,28 +48,26 @@ final class SchemaLog {
 
     /// All committed records. If the topic has grown since `known`, it is read from its start, because compaction
     /// may have removed tombstones after that.
-    Promise<StoreResult<SchemaRecords>> read(SchemaRecords known) {
+    Task<SchemaRecords> read(SchemaRecords known) {
         var topic = cluster.image().topic(TopicNameRules.SCHEMAS);
-        if (topic.isEmpty()) return Promise.completed(StoreResult.of(SchemaRecords.NONE));
+        if (topic.isEmpty()) return Task.of(SchemaRecords.NONE);
         var id = topic.get().id();
-        return StoreResult.then(listOffset(id, ListOffsetsRequest.LATEST_TIMESTAMP), end -> {
-            if (id.equals(known.topic()) && end == known.endOffset()) return Promise.completed(StoreResult.of(known));
-            return StoreResult.then(
-                    listOffset(id, ListOffsetsRequest.EARLIEST_TIMESTAMP),
-                    start -> read(id, new OffsetRange(Math.min(start, end), end), new LinkedHashMap<>(), 0));
+        return listOffset(id, ListOffsetsRequest.LATEST_TIMESTAMP).then(end -> {
+            if (id.equals(known.topic()) && end == known.endOffset()) return Task.of(known);
+            return listOffset(id, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                    .then(start -> read(id, new OffsetRange(Math.min(start, end), end), new LinkedHashMap<>(), 0));
         });
     }
 
-    private Promise<StoreResult<SchemaRecords>> read(
-            Uuid topic, OffsetRange left, Map<ByteBuffer, LogRecord> byKey, long bytes) {
+    private Task<SchemaRecords> read(Uuid topic, OffsetRange left, Map<ByteBuffer, LogRecord> byKey, long bytes) {
         if (left.first() == left.end())
-            return Promise.completed(StoreResult.of(new SchemaRecords(topic, left.end(), List.copyOf(byKey.values()))));
+            return Task.of(new SchemaRecords(topic, left.end(), List.copyOf(byKey.values())));
         if (bytes > MAX_BYTES) return unavailable("it has more than %d MiB".formatted(MAX_BYTES >> 20));
         var response = reads.fetch(
                 new PartitionId(topic, 0),
                 left.first(),
                 data -> CommittedRecords.of(data, left.first(), Integer.MAX_VALUE));
-        return StoreResult.then(response, fetched -> {
+        return response.then(fetched -> {
             if (fetched.nextOffset() <= left.first()) return unavailable("its leader does not send all records");
             long total = bytes;
             for (var message : fetched.messages()) {
@@ -86,7 +83,7 @@ final class SchemaLog {
     }
 
     /// A new leader refuses this request until it knows all that is committed.
-    private Promise<StoreResult<Long>> listOffset(Uuid topic, long timestamp) {
+    private Task<Long> listOffset(Uuid topic, long timestamp) {
         var wanted = new ListOffsetsTopic()
                 .setName(TopicNameRules.SCHEMAS)
                 .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp)));
@@ -94,33 +91,29 @@ final class SchemaLog {
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(wanted));
-        return StoreResult.then(
-                reads.askLeader(
+        return reads.askLeader(
                         new PartitionId(topic, 0),
                         ApiKeys.LIST_OFFSETS,
                         LIST_OFFSETS_VERSION,
                         request,
-                        ListOffsetsResponseData.class),
-                response -> {
+                        ListOffsetsResponseData.class)
+                .then(response -> {
                     var partition = response.topics().getFirst().partitions().getFirst();
                     var code = Errors.forCode(partition.errorCode());
-                    return code == Errors.NONE
-                            ? Promise.completed(StoreResult.of(partition.offset()))
-                            : unavailable(code.name());
+                    return code == Errors.NONE ? Task.of(partition.offset()) : unavailable(code.name());
                 });
     }
 
     /// Appends what the topic lacks of `wanted`, so it can be repeated after any failure. Does nothing if the
     /// topic here is another one.
-    Promise<StoreResult<Boolean>> write(SchemaRecords wanted) {
-        if (cluster.image().topic(wanted.topic()).isEmpty()) return Promise.completed(StoreResult.of(true));
-        return StoreResult.then(
-                read(SchemaRecords.NONE),
-                present -> append(new PartitionId(wanted.topic(), 0), wanted.missingIn(present)));
+    Task<Boolean> write(SchemaRecords wanted) {
+        if (cluster.image().topic(wanted.topic()).isEmpty()) return Task.of(true);
+        return read(SchemaRecords.NONE)
+                .then(present -> append(new PartitionId(wanted.topic(), 0), wanted.missingIn(present)));
     }
 
-    private Promise<StoreResult<Boolean>> append(PartitionId partition, List<LogRecord> records) {
-        if (records.isEmpty()) return Promise.completed(StoreResult.of(true));
+    private Task<Boolean> append(PartitionId partition, List<LogRecord> records) {
+        if (records.isEmpty()) return Task.of(true);
         var batch = new BatchBuilder();
         int count = 0;
         for (long bytes = 0; count < records.size(); count++) {
@@ -130,6 +123,6 @@ final class SchemaLog {
         }
         var rest = records.subList(count, records.size());
         return cluster.append(partition, batch.build())
-                .flatMap(code -> code == Errors.NONE ? append(partition, rest) : unavailable(code.name()));
+                .then(code -> code == Errors.NONE ? append(partition, rest) : unavailable(code.name()));
     }
 }

@@ -2,15 +2,14 @@ package io.millrace.tiering.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
 import io.millrace.tiering.delay.DelayLogStore;
 import java.nio.ByteBuffer;
@@ -71,8 +70,8 @@ public final class StoredBackups {
     }
 
     /// With the backups of all clusters.
-    public Promise<StoreResult<Contents>> allContents() {
-        return StoreResult.then(owner(), owner -> list().map(listed -> listed.map(all -> new Contents(owner, all))));
+    public Task<Contents> allContents() {
+        return owner().then(owner -> list().map(all -> new Contents(owner, all)));
     }
 
     FileThread fileThread() {
@@ -84,26 +83,23 @@ public final class StoredBackups {
     }
 
     /// With only the [Contents#candidates].
-    public Promise<StoreResult<Contents>> contents() {
-        return StoreResult.then(
-                owner(), owner -> candidates(owner).map(result -> result.map(keys -> new Contents(owner, keys))));
+    public Task<Contents> contents() {
+        return owner().then(owner -> candidates(owner).map(keys -> new Contents(owner, keys)));
     }
 
     /// See [BackupKey#candidates]. Earlier clusters may have left thousands of backups, which are listed only if
     /// needed.
-    Promise<StoreResult<List<BackupKey>>> candidates(String clusterId) {
-        var listed = clusterId.isEmpty()
-                ? list()
-                : StoreResult.then(
-                        listOf(clusterId), own -> own.isEmpty() ? list() : Promise.completed(StoreResult.of(own)));
-        return listed.map(result -> result.map(keys -> BackupKey.candidates(keys, clusterId)));
+    Task<List<BackupKey>> candidates(String clusterId) {
+        var listed =
+                clusterId.isEmpty() ? list() : listOf(clusterId).then(own -> own.isEmpty() ? list() : Task.of(own));
+        return listed.map(keys -> BackupKey.candidates(keys, clusterId));
     }
 
     /// The id of the cluster that owns the store; empty if none does.
-    public Promise<StoreResult<String>> owner() {
+    public Task<String> owner() {
         return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
-                .map(result -> isMissing(result)
-                        ? StoreResult.of("")
+                .mapResult(result -> isMissing(result)
+                        ? Result.of("")
                         : result.map(
                                 bytes -> UTF_8.decode(bytes).toString().strip().replaceAll("[^\\w-]", "?")));
     }
@@ -111,42 +107,40 @@ public final class StoredBackups {
     /// Makes a cluster the owner, so that the previous one stops writing and deleting.
     ///
     /// @return the owner afterwards: another cluster may have done the same
-    public Promise<StoreResult<String>> setOwner(String clusterId) {
+    public Task<String> setOwner(String clusterId) {
         var body = ObjectBody.of((clusterId + "\n").getBytes(UTF_8));
-        return StoreResult.then(store.put(ObjectKeys.OWNER, body, loop), _ -> owner());
+        return store.put(ObjectKeys.OWNER, body, loop).then(_ -> owner());
     }
 
     /// The backups of all clusters.
-    public Promise<StoreResult<List<BackupKey>>> list() {
+    public Task<List<BackupKey>> list() {
         return listBelow(ObjectKeys.BACKUPS);
     }
 
-    Promise<StoreResult<List<BackupKey>>> listOf(String clusterId) {
+    Task<List<BackupKey>> listOf(String clusterId) {
         return listBelow(ObjectKeys.BACKUPS + clusterId + "/");
     }
 
-    private Promise<StoreResult<List<BackupKey>>> listBelow(String prefix) {
-        return Steps.listAll(after -> store.list(prefix, after, loop))
-                .map(result -> result.map(entries -> entries.stream()
+    private Task<List<BackupKey>> listBelow(String prefix) {
+        return store.listAll(prefix, loop)
+                .map(entries -> entries.stream()
                         .flatMap(entry -> BackupKey.parse(entry.key()).stream())
-                        .toList()));
+                        .toList());
     }
 
     /// Reads the first of `candidates` that is intact. A failure of the store is no reason to take an older one.
-    public Promise<StoreResult<Search>> readNewest(List<BackupKey> candidates) {
+    public Task<Search> readNewest(List<BackupKey> candidates) {
         return readNewest(candidates, new ArrayList<>());
     }
 
-    private Promise<StoreResult<Search>> readNewest(List<BackupKey> candidates, List<String> damaged) {
-        if (candidates.isEmpty()) return Promise.completed(StoreResult.of(new Search(null, damaged, false)));
+    private Task<Search> readNewest(List<BackupKey> candidates, List<String> damaged) {
+        if (candidates.isEmpty()) return Task.of(new Search(null, damaged, false));
         var key = candidates.getFirst();
         // the bytes may have been damaged on their way
-        var read = StoreResult.then(
-                read(key),
-                first -> first instanceof Decoded.Damaged ? read(key) : Promise.completed(StoreResult.of(first)));
-        return StoreResult.then(read, decoded -> switch (decoded) {
-            case Decoded.Valid(var backup) -> Promise.completed(StoreResult.of(new Search(backup, damaged, false)));
-            case Decoded.Newer() -> Promise.completed(StoreResult.of(new Search(null, damaged, true)));
+        var read = read(key).then(first -> first instanceof Decoded.Damaged ? read(key) : Task.of(first));
+        return read.then(decoded -> switch (decoded) {
+            case Decoded.Valid(var backup) -> Task.of(new Search(backup, damaged, false));
+            case Decoded.Newer() -> Task.of(new Search(null, damaged, true));
             case Decoded.Damaged(var reason) -> {
                 damaged.add(key + ": " + reason);
                 yield readNewest(candidates.subList(1, candidates.size()), damaged);
@@ -154,30 +148,26 @@ public final class StoredBackups {
         });
     }
 
-    private Promise<StoreResult<Decoded>> read(BackupKey key) {
+    private Task<Decoded> read(BackupKey key) {
         return store.getAll(key.toString(), BackupCodec.MAX_BYTES, loop)
-                .flatMap(result -> isMissing(result)
-                        ? Promise.completed(StoreResult.<Decoded>of(new Decoded.Damaged("it is gone")))
-                        : StoreResult.then(
-                                Promise.completed(result),
-                                bytes -> fileThread.run(() -> StoreResult.of(BackupCodec.decode(bytes)))));
+                .handle(result -> isMissing(result)
+                        ? Task.<Decoded>of(new Decoded.Damaged("it is gone"))
+                        : Task.completed(result)
+                                .then(bytes -> fileThread.run(() -> Result.of(BackupCodec.decode(bytes)))));
     }
 
     /// Succeeds when the store has returned the bytes that were written.
     ///
     /// @param mayWrite asked just before the request
-    Promise<StoreResult<Boolean>> write(BackupKey key, Backup backup, BooleanSupplier mayWrite) {
-        return StoreResult.then(fileThread.run(() -> StoreResult.of(BackupCodec.encode(backup))), bytes -> {
+    Task<Boolean> write(BackupKey key, Backup backup, BooleanSupplier mayWrite) {
+        return fileThread.run(() -> Result.of(BackupCodec.encode(backup))).then(bytes -> {
             if (!mayWrite.getAsBoolean())
-                return Promise.completed(
-                        StoreResult.failed(StoreFailure.Kind.REFUSED, "the store belongs to another cluster"));
-            var readBack = StoreResult.then(
-                    store.put(key.toString(), ObjectBody.of(bytes), loop),
-                    _ -> store.getAll(key.toString(), bytes.length, loop));
-            return readBack.map(result -> result.flatMap(stored -> stored.equals(ByteBuffer.wrap(bytes))
-                    ? StoreResult.of(true)
-                    : StoreResult.failed(
-                            StoreFailure.Kind.INVALID, "the store returns other bytes than were written")));
+                return Task.failed(Failure.Kind.REFUSED, "the store belongs to another cluster");
+            var readBack = store.put(key.toString(), ObjectBody.of(bytes), loop)
+                    .then(_ -> store.getAll(key.toString(), bytes.length, loop));
+            return readBack.tryMap(stored -> stored.equals(ByteBuffer.wrap(bytes))
+                    ? Result.of(true)
+                    : Result.failed(Failure.Kind.INVALID, "the store returns other bytes than were written"));
         });
     }
 
@@ -186,12 +176,11 @@ public final class StoredBackups {
         return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.BACKUPS, "pinned"));
     }
 
-    Promise<StoreResult<Boolean>> delete(BackupKey key) {
+    Task<Boolean> delete(BackupKey key) {
         return store.delete(key.toString(), loop);
     }
 
-    private static boolean isMissing(StoreResult<?> result) {
-        return result instanceof StoreResult.Failed<?> failed
-                && failed.failure().kind() == StoreFailure.Kind.NOT_FOUND;
+    private static boolean isMissing(Result<?> result) {
+        return result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.NOT_FOUND;
     }
 }

@@ -5,11 +5,10 @@ import io.millrace.log.compaction.BatchCleaner;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.Partition;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ScratchFiles;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkContent;
@@ -109,7 +108,7 @@ final class CompactedObject {
 
     /// Stores the object, and adds it to the new manifest in place of its sources. A single source that has not
     /// changed stays as it is.
-    Promise<StoreResult<Boolean>> finish(ManifestChange change) {
+    Task<Boolean> finish(ManifestChange change) {
         endChunk();
         var first = sources.getFirst();
         long lastAppendMs = sources.stream()
@@ -121,10 +120,8 @@ final class CompactedObject {
         sources.forEach(change::replace);
         var offsets = new OffsetRange(
                 first.offsets().first(), sources.getLast().offsets().end());
-        return StoreResult.then(
-                change.writeObject(
-                        offsets, times, builder.chunks(), () -> builder.body(Objects.requireNonNull(file), 0)),
-                change::append);
+        return change.writeObject(offsets, times, builder.chunks(), () -> builder.body(Objects.requireNonNull(file), 0))
+                .then(change::append);
     }
 
     /// Frees the scratch file.

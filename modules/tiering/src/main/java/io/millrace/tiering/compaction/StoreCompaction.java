@@ -8,11 +8,10 @@ import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ManifestSummary;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
@@ -130,25 +129,26 @@ public final class StoreCompaction {
     /// Writes the compacted objects.
     ///
     /// @return false if no compaction is due
-    public Promise<StoreResult<Boolean>> rewrite() {
-        var rewritten = StoreResult.then(context.manifests().load(leadership.id(), summary.manifest()), manifest -> {
-            var measured = forEachObject(manifest.pages(), () -> !backlog.isComplete(), object -> {
-                backlog.add(object);
-                return Steps.done();
-            });
-            return StoreResult.then(
-                    measured, _ -> backlog.isDue() ? rewrite(manifest) : Promise.completed(StoreResult.of(false)));
-        });
+    public Task<Boolean> rewrite() {
+        var rewritten = context.manifests()
+                .load(leadership.id(), summary.manifest())
+                .then(manifest -> {
+                    var measured = forEachObject(manifest.pages(), () -> !backlog.isComplete(), object -> {
+                        backlog.add(object);
+                        return Task.done();
+                    });
+                    return measured.then(_ -> backlog.isDue() ? rewrite(manifest) : Task.of(false));
+                });
         rewritten.thenAccept(_ -> closeOutput());
         return rewritten;
     }
 
-    private Promise<StoreResult<Boolean>> rewrite(Manifest manifest) {
+    private Task<Boolean> rewrite(Manifest manifest) {
         var values = serverValues(access);
         var codecs = access.context().codecs();
         long firstDirty = summary.compaction().end();
         // the other half of the memory for keys is left to the compactions of local logs
-        var created = access.onFileThread(() -> StoreResult.of(new BatchCleaner(
+        var created = access.onFileThread(() -> Result.of(new BatchCleaner(
                 config,
                 firstDirty,
                 new OffsetMap(
@@ -157,18 +157,17 @@ public final class StoreCompaction {
                         Math.max(0, backlog.endOffset() - firstDirty)),
                 codecs.reader(),
                 codecs.filter())));
-        return StoreResult.then(
-                created, cleaner -> StoreResult.then(collectKeys(manifest, cleaner), _ -> clean(manifest, cleaner)));
+        return created.then(cleaner -> collectKeys(manifest, cleaner).then(_ -> clean(manifest, cleaner)));
     }
 
-    private Promise<StoreResult<Boolean>> collectKeys(Manifest manifest, BatchCleaner cleaner) {
+    private Task<Boolean> collectKeys(Manifest manifest, BatchCleaner cleaner) {
         long firstDirty = cleaner.cleanedEnd();
         BooleanSupplier isOpen = () -> !cleaner.isFull() && cleaner.cleanedEnd() < backlog.endOffset();
         return forEachObject(manifest.pagesFrom(firstDirty), isOpen, object -> {
             var dirty = object.locations().stream()
                     .filter(location -> location.chunk().endOffset() > firstDirty)
                     .toList();
-            return Steps.forEach(
+            return Task.forEach(
                             dirty,
                             () -> !cleaner.isFull(),
                             location -> download(location, 1, content -> {
@@ -176,23 +175,23 @@ public final class StoreCompaction {
                                 for (var batch : content.batches()) cleaner.collectKeys(batch, isAborted.test(batch));
                                 return true;
                             }))
-                    .map(result -> result.map(_ -> {
+                    .map(_ -> {
                         cleaner.skipTo(object.offsets().end());
                         return true;
-                    }));
+                    });
         });
     }
 
-    private Promise<StoreResult<Boolean>> clean(Manifest manifest, BatchCleaner cleaner) {
+    private Task<Boolean> clean(Manifest manifest, BatchCleaner cleaner) {
         cleanedEnd = cleaner.cleanedEnd();
         passedEnd = summary.offsets().first();
         var cleaned = forEachObject(manifest.pages(), () -> passedEnd < cleanedEnd, object -> {
             passedEnd = object.offsets().end();
             if (passedEnd > cleanedEnd) addDirty(object);
-            if (object.isLost()) return StoreResult.then(finishOutput(), _ -> change.append(object));
-            return StoreResult.then(fitsOutput(object) ? Steps.done() : finishOutput(), _ -> clean(object, cleaner));
+            if (object.isLost()) return finishOutput().then(_ -> change.append(object));
+            return (fitsOutput(object) ? Task.done() : finishOutput()).then(_ -> clean(object, cleaner));
         });
-        return StoreResult.then(cleaned, _ -> finishOutput());
+        return cleaned.then(_ -> finishOutput());
     }
 
     /// An object expires as a whole, with its newest record. So without limits, each merge would renew old records.
@@ -205,15 +204,15 @@ public final class StoreCompaction {
         return bytes <= access.config().sizes().objectBytes() && !(config.deletesOldSegments() && delaysExpiry);
     }
 
-    private Promise<StoreResult<Boolean>> clean(RemoteObject object, BatchCleaner cleaner) {
+    private Task<Boolean> clean(RemoteObject object, BatchCleaner cleaner) {
         var open = compacting();
-        if (open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
         if (output == null) output = new CompactedObject(access, open.get(), cleaner, nowMs);
         var target = output;
         target.addSource(object);
         var locations = object.locations();
         boolean isLastObject = passedEnd >= cleanedEnd;
-        return Steps.forEach(
+        return Task.forEach(
                 locations,
                 location -> download(
                         location,
@@ -221,8 +220,8 @@ public final class StoreCompaction {
                         content -> target.add(content, isLastObject && location.equals(locations.getLast()))));
     }
 
-    private Promise<StoreResult<Boolean>> finishOutput() {
-        if (output == null) return Steps.done();
+    private Task<Boolean> finishOutput() {
+        if (output == null) return Task.done();
         var finished = output.finish(change);
         finished.thenAccept(_ -> closeOutput());
         return finished;
@@ -234,40 +233,42 @@ public final class StoreCompaction {
     }
 
     /// A compaction may take hours, so it does not end with the first request that fails.
-    private Promise<StoreResult<Boolean>> download(ChunkLocation location, int attempt, Downloads.Use<Boolean> use) {
-        if (compacting().isEmpty()) return Promise.completed(ManifestChange.interrupted());
+    private Task<Boolean> download(ChunkLocation location, int attempt, Downloads.Use<Boolean> use) {
+        if (compacting().isEmpty()) return Task.completed(ManifestChange.interrupted());
         var isUsed = new AtomicBoolean();
         return context.downloads()
                 .download(leadership.id(), location, content -> {
                     isUsed.set(true);
                     return use.apply(content);
                 })
-                .flatMap(result -> isUsed.get() || attempt == MAX_DOWNLOAD_ATTEMPTS
-                        ? Promise.completed(result)
-                        : access.after(access.backoffNs(attempt)).flatMap(_ -> download(location, attempt + 1, use)));
+                .handle(result -> isUsed.get() || attempt == MAX_DOWNLOAD_ATTEMPTS
+                        ? Task.completed(result)
+                        : access.after(access.backoffNs(attempt)).then(_ -> download(location, attempt + 1, use)));
     }
 
     /// Commits the compacted objects, followed by the other objects of the current manifest.
-    public Promise<StoreResult<Boolean>> commit() {
+    public Task<Boolean> commit() {
         var before = leadership.remote();
         var current = before.objects();
-        if (current == null) return Promise.completed(ManifestChange.interrupted());
-        var listed = StoreResult.then(context.manifests().load(leadership.id(), current.manifest()), manifest -> {
-            change.addEpochs(manifest.epochs());
-            manifest.pages().forEach(change::drop);
-            return forEachObject(manifest.pagesFrom(passedEnd), () -> true, object -> {
-                if (object.offsets().first() < passedEnd) return Steps.done();
-                addDirty(object);
-                return change.append(object);
-            });
-        });
-        return StoreResult.then(listed, _ -> {
+        if (current == null) return Task.completed(ManifestChange.interrupted());
+        var listed = context.manifests()
+                .load(leadership.id(), current.manifest())
+                .then(manifest -> {
+                    change.addEpochs(manifest.epochs());
+                    manifest.pages().forEach(change::drop);
+                    return forEachObject(manifest.pagesFrom(passedEnd), () -> true, object -> {
+                        if (object.offsets().first() < passedEnd) return Task.done();
+                        addDirty(object);
+                        return change.append(object);
+                    });
+                });
+        return listed.then(_ -> {
                     var progress =
                             new ManifestSummary.Compaction(cleanedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
                     return change.commit(
                             before, new ManifestChange.Outcome(0, current.lastEpoch(), progress), this::compacting);
                 })
-                .map(result -> result.map(_ -> {
+                .map(_ -> {
                     compacting()
                             .ifPresent(partition -> LOG.info(
                                     "compacted {} in the object store up to offset {}: {} bytes of {} remain",
@@ -276,7 +277,7 @@ public final class StoreCompaction {
                                     leadership.remote().bytes(),
                                     current.bytes()));
                     return true;
-                }));
+                });
     }
 
     private void addDirty(RemoteObject object) {
@@ -293,8 +294,8 @@ public final class StoreCompaction {
         return leadership.partition().filter(StoreCompaction::isCompacted);
     }
 
-    private Promise<StoreResult<Boolean>> forEachObject(
-            List<Page> pages, BooleanSupplier condition, Function<RemoteObject, Promise<StoreResult<Boolean>>> step) {
+    private Task<Boolean> forEachObject(
+            List<Page> pages, BooleanSupplier condition, Function<RemoteObject, Task<Boolean>> step) {
         return context.manifests().forEachObject(leadership.id(), pages, condition, step);
     }
 }

@@ -1,11 +1,9 @@
 package io.millrace.tiering.delay;
 
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,11 +26,7 @@ public final class DelayLogCopier {
     ///
     /// @param fetch reads the batches from an offset on; the last may be incomplete
     public record Source(
-            String clusterId,
-            int index,
-            OffsetRange offsets,
-            long wallMs,
-            LongFunction<Promise<StoreResult<ByteBuffer>>> fetch) {}
+            String clusterId, int index, OffsetRange offsets, long wallMs, LongFunction<Task<ByteBuffer>> fetch) {}
 
     private final DelayLogStore store;
     private final Source source;
@@ -58,10 +52,10 @@ public final class DelayLogCopier {
         this.buffered = new OffsetRange(first, first);
     }
 
-    public Promise<StoreResult<Boolean>> run() {
-        return Steps.whileTrue(
+    public Task<Boolean> run() {
+        return Task.whileTrue(
                 () -> !isCurrent() && newParts < MAX_NEW_PARTS,
-                () -> StoreResult.then(source.fetch().apply(buffered.end()), this::onFetched));
+                () -> source.fetch().apply(buffered.end()).then(this::onFetched));
     }
 
     /// What has been copied, also after a failure.
@@ -84,7 +78,7 @@ public final class DelayLogCopier {
                 && part.offsets().first() >= source.offsets().first();
     }
 
-    private Promise<StoreResult<Boolean>> onFetched(ByteBuffer bytes) {
+    private Task<Boolean> onFetched(ByteBuffer bytes) {
         long end = buffered.end();
         int length = 0;
         while (bytes.limit() - length >= RecordBatch.HEADER_BYTES
@@ -97,24 +91,23 @@ public final class DelayLogCopier {
             end = batch.endOffset();
         }
         if (end <= buffered.end())
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.UNAVAILABLE, "its leader has sent no intact batch at offset " + end));
+            return Task.failed(Failure.Kind.UNAVAILABLE, "its leader has sent no intact batch at offset " + end);
         var whole = new byte[length];
         bytes.get(0, whole);
         batches.writeBytes(whole);
         buffered = new OffsetRange(buffered.first(), end);
-        return batches.size() >= PART_BYTES || end >= source.offsets().end() ? writePart() : Steps.done();
+        return batches.size() >= PART_BYTES || end >= source.offsets().end() ? writePart() : Task.done();
     }
 
-    private Promise<StoreResult<Boolean>> writePart() {
+    private Task<Boolean> writePart() {
         var name = "%s/%s-%s-%s".formatted(source.index(), buffered.first(), buffered.end(), source.wallMs());
         return store.write(source.clusterId(), name, buffered, batches.toByteArray())
-                .map(result -> result.map(part -> {
+                .map(part -> {
                     if (!parts.isEmpty() && parts.getLast().offsets().first() == buffered.first()) parts.removeLast();
                     batches.reset();
                     buffered = new OffsetRange(buffered.end(), buffered.end());
                     newParts++;
                     return parts.add(part);
-                }));
+                });
     }
 }

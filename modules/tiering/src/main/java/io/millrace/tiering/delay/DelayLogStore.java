@@ -1,11 +1,11 @@
 package io.millrace.tiering.delay;
 
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.format.ChunkContent;
 import java.nio.ByteBuffer;
@@ -31,19 +31,17 @@ public record DelayLogStore(ObjectStore store, Executor loop) {
     /// Stores a part, and reads it back.
     ///
     /// @param name no other part of the cluster has had it
-    Promise<StoreResult<DelayLogCopy.Part>> write(String clusterId, String name, OffsetRange offsets, byte[] batches) {
+    Task<DelayLogCopy.Part> write(String clusterId, String name, OffsetRange offsets, byte[] batches) {
         var body = ObjectBody.of(batches);
         var part = new DelayLogCopy.Part(
                 prefix(clusterId) + name, offsets, batches.length, body.crc32c(), DelayLogCopy.Part.IN_USE);
-        return StoreResult.then(store.put(part.key(), body, loop), _ -> read(part))
-                .map(result -> result.map(_ -> part));
+        return store.put(part.key(), body, loop).then(_ -> read(part)).map(_ -> part);
     }
 
-    Promise<StoreResult<ByteBuffer>> read(DelayLogCopy.Part part) {
+    Task<ByteBuffer> read(DelayLogCopy.Part part) {
         return store.getAll(part.key(), part.sizeBytes(), loop)
-                .map(result -> result.flatMap(
-                        bytes -> bytes.remaining() == part.sizeBytes() && ChunkContent.crc(bytes) == part.crc()
-                                ? StoreResult.of(bytes.slice())
-                                : StoreResult.failed(StoreFailure.Kind.INVALID, part.key() + " has a wrong checksum")));
+                .tryMap(bytes -> bytes.remaining() == part.sizeBytes() && ChunkContent.crc(bytes) == part.crc()
+                        ? Result.of(bytes.slice())
+                        : Result.failed(Failure.Kind.INVALID, part.key() + " has a wrong checksum"));
     }
 }

@@ -1,9 +1,8 @@
 package io.millrace.tiering.delay;
 
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.write.Retirements;
 import java.nio.charset.StandardCharsets;
@@ -54,10 +53,10 @@ public final class DelayLogSweep {
         named.forEach(dueMs::remove);
         if (copies.isEmpty() || isRunning || access.nowNs() - nextSweepNs < 0) return;
         isRunning = true;
-        StoreResult.then(deleteDue(), _ -> findUnnamed(named)).thenAccept(result -> {
+        deleteDue().then(_ -> findUnnamed(named)).thenAccept(result -> {
             isRunning = false;
             nextSweepNs = access.nowNs() + access.config().deleteDelay().toNanos() / 2;
-            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+            if (result instanceof Result.Failed<Boolean>(var failure))
                 LOG.warn("old delayed records cannot be deleted from the object store now: {}", failure.message());
         });
     }
@@ -67,28 +66,26 @@ public final class DelayLogSweep {
         dueMs.clear();
     }
 
-    private Promise<StoreResult<Boolean>> deleteDue() {
-        return Steps.forEachConcurrently(
+    private Task<Boolean> deleteDue() {
+        return Task.forEachConcurrently(
                 List.copyOf(dueMs.keySet()),
                 DELETIONS_AT_A_TIME,
                 key -> access.mayDelete(dueMs.getOrDefault(key, Long.MAX_VALUE))
-                        ? access.store()
-                                .delete(key, access.loop())
-                                .map(result -> result.map(_ -> dueMs.remove(key) != null))
-                        : Steps.done());
+                        ? access.store().delete(key, access.loop()).map(_ -> dueMs.remove(key) != null)
+                        : Task.done());
     }
 
-    private Promise<StoreResult<Boolean>> findUnnamed(Set<String> named) {
+    private Task<Boolean> findUnnamed(Set<String> named) {
         var prefix = DelayLogStore.prefix(access.image().clusterId());
         var missing = new HashSet<>(named);
         var unnamed = new ArrayList<String>();
-        var listed = Steps.forEachPage(after -> access.store().list(prefix, after, access.loop()), page -> {
+        var listed = access.store().forEachPage(prefix, access.loop(), page -> {
             for (var entry : page.entries())
                 if (named.contains(entry.key())) missing.remove(entry.key());
                 else if (DelayLogStore.isPart(entry.key()) && unnamed.size() < MAX_KEYS) unnamed.add(entry.key());
-            return Steps.done();
+            return Task.done();
         });
-        return StoreResult.then(listed, _ -> {
+        return listed.then(_ -> {
             if (!missing.isEmpty())
                 LOG.warn(
                         "{} objects below {} are missing; delayed records that still wait are copied again",
@@ -99,11 +96,11 @@ public final class DelayLogSweep {
         });
     }
 
-    private Promise<StoreResult<Boolean>> retire(List<String> unnamed) {
-        return StoreResult.then(
-                Retirements.expired(access, ObjectKeys.DELAYED, unnamed, DelayLogSweep::idOf), expired -> {
+    private Task<Boolean> retire(List<String> unnamed) {
+        return Retirements.expired(access, ObjectKeys.DELAYED, unnamed, DelayLogSweep::idOf)
+                .then(expired -> {
                     expired.forEach(key -> dueMs.putIfAbsent(key, access.deletionDueMs()));
-                    return Steps.done();
+                    return Task.done();
                 });
     }
 

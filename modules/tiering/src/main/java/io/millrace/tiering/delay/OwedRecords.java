@@ -8,15 +8,15 @@ import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.coordinator.delay.DueRecordMemory;
 import io.millrace.coordinator.delay.UndeliveredRecords;
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.wire.KafkaRecordReader;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ public final class OwedRecords {
 
     /// Takes the owed records of one batch, with the offsets that they have in the copy.
     public interface Sink {
-        Promise<StoreResult<Boolean>> accept(Stored entry, List<LogRecord> records);
+        Task<Boolean> accept(Stored entry, List<LogRecord> records);
     }
 
     private record Batch(DelayLogEntry entry, List<LogRecord> records) {
@@ -81,23 +81,22 @@ public final class OwedRecords {
     ///
     /// @param index of the partition of `__delayed_records`
     /// @return the parts that the store has; the others were skipped
-    public static Promise<StoreResult<List<DelayLogCopy.Part>>> forEach(
+    public static Task<List<DelayLogCopy.Part>> forEach(
             DelayLogStore store, int index, DelayLogCopy copy, Map<PartitionId, RestoredTarget> targets, Sink sink) {
         var owed = new OwedRecords(store, index, targets);
-        var replayed = StoreResult.then(
-                Steps.forEach(copy.parts(), owed::findDeliveries), _ -> owed.forEachIntact(owed::replay));
-        return StoreResult.then(replayed, _ -> owed.forEachIntact(batch -> owed.emit(batch, sink)))
-                .map(result -> result.map(_ -> owed.intact));
+        var replayed = Task.forEach(copy.parts(), owed::findDeliveries).then(_ -> owed.forEachIntact(owed::replay));
+        return replayed.then(_ -> owed.forEachIntact(batch -> owed.emit(batch, sink)))
+                .map(_ -> owed.intact);
     }
 
-    private Promise<StoreResult<Boolean>> findDeliveries(DelayLogCopy.Part part) {
-        return StoreResult.then(Steps.find(() -> store.read(part)), found -> {
-            if (found.isEmpty()) return Steps.done();
+    private Task<Boolean> findDeliveries(DelayLogCopy.Part part) {
+        return ConfirmedRead.find(() -> store.read(part)).then(found -> {
+            if (found.isEmpty()) return Task.done();
             intact.add(part);
             return forEachBatch(found.get(), batch -> {
                 if (batch.entry() instanceof Delivered entry && isCovered(entry))
                     lastDelivered.put(entry.target(), batch.offset());
-                return Steps.done();
+                return Task.done();
             });
         });
     }
@@ -108,8 +107,8 @@ public final class OwedRecords {
         return last != null && last.covers(entry.producerId(), entry.baseSequence());
     }
 
-    private Promise<StoreResult<Boolean>> replay(Batch batch) {
-        if (batch.entry() instanceof Delivered entry && !isRestored(entry, batch)) return Steps.done();
+    private Task<Boolean> replay(Batch batch) {
+        if (batch.entry() instanceof Delivered entry && !isRestored(entry, batch)) return Task.done();
         if (batch.entry() instanceof Stored entry && entry.source().isTransactional())
             open.computeIfAbsent(new Transaction(entry.target(), entry.source().producerId()), _ -> new ArrayList<>())
                     .add(new OpenBatch(
@@ -119,7 +118,7 @@ public final class OwedRecords {
                                     batch.offset() + batch.records().size())));
         if (batch.entry() instanceof TransactionEnded entry) onEnded(entry, batch.offset());
         batch.records().forEach(record -> schedule.apply(record, 0));
-        return Steps.done();
+        return Task.done();
     }
 
     /// A partition forgets an idle producer, so time decides if none of its deliveries is recognized.
@@ -144,8 +143,8 @@ public final class OwedRecords {
         if (batches.isEmpty()) open.remove(transaction);
     }
 
-    private Promise<StoreResult<Boolean>> emit(Batch batch, Sink sink) {
-        if (!(batch.entry() instanceof Stored entry) || !targets.containsKey(entry.target())) return Steps.done();
+    private Task<Boolean> emit(Batch batch, Sink sink) {
+        if (!(batch.entry() instanceof Stored entry) || !targets.containsKey(entry.target())) return Task.done();
         var ofTarget = undelivered.computeIfAbsent(entry.target(), schedule::undelivered);
         var owed = new ArrayList<LogRecord>();
         for (var record : batch.records()) {
@@ -154,7 +153,7 @@ public final class OwedRecords {
             // a delivery that the partition has may not be confirmed yet
             if (found.delivery() == null || !lastDelivered.containsKey(entry.target())) owed.add(record);
         }
-        return owed.isEmpty() ? Steps.done() : sink.accept(entry, owed);
+        return owed.isEmpty() ? Task.done() : sink.accept(entry, owed);
     }
 
     private boolean isUndone(long offset) {
@@ -162,27 +161,27 @@ public final class OwedRecords {
         return range != null && offset < range.getValue();
     }
 
-    private Promise<StoreResult<Boolean>> forEachIntact(Function<Batch, Promise<StoreResult<Boolean>>> step) {
-        return Steps.forEach(
-                intact,
-                part -> StoreResult.then(Steps.confirm(() -> store.read(part)), bytes -> forEachBatch(bytes, step)));
+    private Task<Boolean> forEachIntact(Function<Batch, Task<Boolean>> step) {
+        return Task.forEach(
+                intact, part -> ConfirmedRead.run(() -> store.read(part)).then(bytes -> forEachBatch(bytes, step)));
     }
 
-    private static Promise<StoreResult<Boolean>> forEachBatch(
-            ByteBuffer bytes, Function<Batch, Promise<StoreResult<Boolean>>> step) {
-        return Steps.forEach(
+    private static Task<Boolean> forEachBatch(ByteBuffer bytes, Function<Batch, Task<Boolean>> step) {
+        return Task.forEach(
                 new ChunkContent(bytes, List.of()).batches(),
-                batch -> batch.isControl() ? Steps.done() : StoreResult.then(Promise.completed(parse(batch)), step));
+                batch -> batch.isControl()
+                        ? Task.done()
+                        : Task.completed(parse(batch)).then(step));
     }
 
-    private static StoreResult<Batch> parse(RecordBatch batch) {
+    private static Result<Batch> parse(RecordBatch batch) {
         var records = new ArrayList<LogRecord>();
         try {
             READER.read(batch, record -> records.add(record.copy()));
-            return StoreResult.of(new Batch(DelayLogCodec.decode(records.getFirst()), records));
+            return Result.of(new Batch(DelayLogCodec.decode(records.getFirst()), records));
         } catch (RecordReader.MalformedRecords | IllegalArgumentException e) {
-            return StoreResult.failed(
-                    StoreFailure.Kind.REFUSED,
+            return Result.failed(
+                    Failure.Kind.REFUSED,
                     "this release cannot read the delayed records at offset %d: %s"
                             .formatted(batch.baseOffset(), e.getMessage()));
         }

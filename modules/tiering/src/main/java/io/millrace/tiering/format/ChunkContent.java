@@ -1,9 +1,9 @@
 package io.millrace.tiering.format;
 
 import io.millrace.log.index.AbortedTransaction;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,18 +18,17 @@ import java.util.zip.CRC32C;
 /// @param aborted the aborted transactions that overlap them, in the order of their markers
 public record ChunkContent(ByteBuffer records, List<AbortedTransaction> aborted) {
 
-    public static StoreResult<ChunkContent> verify(ByteBuffer bytes, Chunk chunk) {
+    public static Result<ChunkContent> verify(ByteBuffer bytes, Chunk chunk) {
         if (bytes.remaining() != chunk.sizeBytes() || crc(bytes) != chunk.crc())
-            return StoreResult.failed(
-                    StoreFailure.Kind.INVALID,
+            return Result.failed(
+                    Failure.Kind.INVALID,
                     "the records before offset %d have a wrong checksum".formatted(chunk.endOffset()));
         var trailer = bytes.slice().position(chunk.recordBytes());
         var aborted = new ArrayList<AbortedTransaction>(chunk.abortedCount());
         while (trailer.hasRemaining())
             aborted.add(
                     new AbortedTransaction(trailer.getLong(), trailer.getLong(), trailer.getLong(), trailer.getLong()));
-        return StoreResult.of(
-                new ChunkContent(bytes.slice(bytes.position(), chunk.recordBytes()), List.copyOf(aborted)));
+        return Result.of(new ChunkContent(bytes.slice(bytes.position(), chunk.recordBytes()), List.copyOf(aborted)));
     }
 
     /// The bytes of the chunk in an object.

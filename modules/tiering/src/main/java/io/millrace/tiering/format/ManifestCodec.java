@@ -7,8 +7,8 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.metadata.image.VersionedMessage;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
@@ -41,26 +41,26 @@ public final class ManifestCodec {
     }
 
     /// @param ref what the bytes must be
-    public static StoreResult<Manifest> decode(ByteBuffer bytes, ObjectRef ref) {
+    public static Result<Manifest> decode(ByteBuffer bytes, ObjectRef ref) {
         return decode(bytes, ref, MANIFEST, in -> new Manifest(in.list(() -> page(in)), epochs(in)));
     }
 
     /// @param ref what the bytes must be
-    public static StoreResult<List<RemoteObject>> decodePage(ByteBuffer bytes, ObjectRef ref) {
+    public static Result<List<RemoteObject>> decodePage(ByteBuffer bytes, ObjectRef ref) {
         return decode(bytes, ref, PAGE, in -> List.copyOf(in.list(() -> object(in))));
     }
 
-    private static <T> StoreResult<T> decode(
+    private static <T> Result<T> decode(
             ByteBuffer bytes, ObjectRef ref, int expectedType, Function<FieldReader, T> reader) {
         if (bytes.remaining() != ref.sizeBytes() || ChunkContent.crc(bytes) != ref.crc())
-            return StoreResult.failed(StoreFailure.Kind.INVALID, "a manifest has a wrong checksum");
+            return Result.failed(Failure.Kind.INVALID, "a manifest has a wrong checksum");
         try {
-            return StoreResult.of(ENVELOPE.decode(bytes, (type, in) -> {
+            return Result.of(ENVELOPE.decode(bytes, (type, in) -> {
                 if (type != expectedType) throw ENVELOPE.unknownTypeError(type);
                 return reader.apply(in);
             }));
         } catch (UnreadableRecordException e) {
-            return StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
+            return Result.failed(Failure.Kind.INVALID, String.valueOf(e.getMessage()));
         }
     }
 

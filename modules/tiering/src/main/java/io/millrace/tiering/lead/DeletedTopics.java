@@ -1,11 +1,10 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.store.Listing;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.write.Deletions;
@@ -64,10 +63,10 @@ public final class DeletedTopics {
     /// A topic whose objects cannot be deleted holds up neither the other topics, nor those that are deleted later.
     private void run(ClusterImage image) {
         isRunning = true;
-        var outcomes = new ArrayList<StoreResult<Boolean>>();
-        var expired = StoreResult.then(
-                Steps.listAll(after -> access.store().listFolders(ObjectKeys.TOPICS, after, access.loop())),
-                folders -> Retirements.expired(
+        var outcomes = new ArrayList<Result<Boolean>>();
+        var expired = access.store()
+                .listAllFolders(ObjectKeys.TOPICS, access.loop())
+                .then(folders -> Retirements.expired(
                         access,
                         ObjectKeys.TOPICS,
                         folders.stream()
@@ -75,42 +74,36 @@ public final class DeletedTopics {
                                 .filter(image::wasDeleted)
                                 .toList(),
                         Uuid::getLeastSignificantBits));
-        var tried = StoreResult.then(
-                expired,
-                topics -> Steps.forEach(
-                        topics, topic -> deleteObjects(topic).map(result -> StoreResult.of(outcomes.add(result)))));
-        StoreResult.then(tried, _ -> Steps.forEach(outcomes, Promise::completed))
-                .thenAccept(result -> {
-                    isRunning = false;
-                    if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
-                        if (!isFailing)
-                            LOG.warn("the objects of deleted topics cannot be deleted now: {}", failure.message());
-                    } else planned = null;
-                    isFailing = planned != null;
-                    if (hasNewDeletions) planned = null;
-                });
+        var tried = expired.then(topics -> Task.forEach(
+                topics, topic -> deleteObjects(topic).mapResult(result -> Result.of(outcomes.add(result)))));
+        tried.then(_ -> Task.forEach(outcomes, Task::completed)).thenAccept(result -> {
+            isRunning = false;
+            if (result instanceof Result.Failed<Boolean>(var failure)) {
+                if (!isFailing) LOG.warn("the objects of deleted topics cannot be deleted now: {}", failure.message());
+            } else planned = null;
+            isFailing = planned != null;
+            if (hasNewDeletions) planned = null;
+        });
     }
 
     /// What a restore has not adopted stays, and so do the notes that say so.
-    private Promise<StoreResult<Boolean>> deleteObjects(Uuid topic) {
+    private Task<Boolean> deleteObjects(Uuid topic) {
         var prefix = ObjectKeys.prefix(topic);
         var leftovers = new Leftovers(access);
         var deleted = deleteBelow(prefix, page -> leftovers.select(page, false));
-        return StoreResult.then(
-                deleted,
-                _ -> leftovers.hasFoundAny()
-                        ? Steps.done()
-                        : deleteBelow(access.note(prefix, "").key(), page -> Promise.completed(StoreResult.of(page))));
+        return deleted.then(_ -> leftovers.hasFoundAny()
+                ? Task.done()
+                : deleteBelow(access.note(prefix, "").key(), page -> Task.of(page)));
     }
 
-    private Promise<StoreResult<Boolean>> deleteBelow(
-            String prefix, Function<List<Listing.Entry>, Promise<StoreResult<List<Listing.Entry>>>> filter) {
-        return Steps.forEachPage(
-                after -> access.store().list(prefix, after, access.loop()),
-                page -> StoreResult.then(
-                        filter.apply(page.entries().stream()
-                                .filter(entry -> entry.key().startsWith(prefix))
-                                .toList()),
-                        objects -> Deletions.run(access, objects, () -> access.mayDelete(dueMs))));
+    private Task<Boolean> deleteBelow(String prefix, Function<List<Listing.Entry>, Task<List<Listing.Entry>>> filter) {
+        return access.store()
+                .forEachPage(
+                        prefix,
+                        access.loop(),
+                        page -> filter.apply(page.entries().stream()
+                                        .filter(entry -> entry.key().startsWith(prefix))
+                                        .toList())
+                                .then(objects -> Deletions.run(access, objects, () -> access.mayDelete(dueMs))));
     }
 }

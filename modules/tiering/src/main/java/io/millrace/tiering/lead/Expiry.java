@@ -4,10 +4,8 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.Page;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
@@ -78,28 +76,26 @@ final class Expiry {
     }
 
     /// Commits nothing if the settings have changed meanwhile.
-    Promise<StoreResult<Boolean>> run() {
-        var listed = StoreResult.then(context.manifests().load(leadership.id(), summary.manifest()), manifest -> {
-            change.addEpochs(manifest.epochs());
-            var pages = manifest.pages();
-            return StoreResult.then(
-                    Steps.forEach(pages, () -> !hasKeptObject, this::trim),
-                    _ -> change.keep(pages.subList(pageCount, pages.size())));
-        });
-        var committed = StoreResult.then(
-                listed,
-                _ -> change.commit(
-                        before,
-                        new ManifestChange.Outcome(droppedEnd, summary.lastEpoch(), summary.compaction()),
-                        () -> leadership
-                                .partition()
-                                .filter(partition ->
-                                        partition.tiers().logConfig().equals(config))));
+    Task<Boolean> run() {
+        var listed = context.manifests()
+                .load(leadership.id(), summary.manifest())
+                .then(manifest -> {
+                    change.addEpochs(manifest.epochs());
+                    var pages = manifest.pages();
+                    return Task.forEach(pages, () -> !hasKeptObject, this::trim)
+                            .then(_ -> change.keep(pages.subList(pageCount, pages.size())));
+                });
+        var committed = listed.then(_ -> change.commit(
+                before,
+                new ManifestChange.Outcome(droppedEnd, summary.lastEpoch(), summary.compaction()),
+                () -> leadership
+                        .partition()
+                        .filter(partition -> partition.tiers().logConfig().equals(config))));
         committed.thenAccept(_ -> change.close());
         return committed;
     }
 
-    private Promise<StoreResult<Boolean>> trim(Page page) {
+    private Task<Boolean> trim(Page page) {
         pageCount++;
         change.drop(page);
         return context.manifests().forEachObject(leadership.id(), List.of(page), () -> true, object -> {
@@ -111,7 +107,7 @@ final class Expiry {
             change.drop(object);
             remainingBytes -= oldest.bytes();
             droppedEnd = oldest.endOffset();
-            return Steps.done();
+            return Task.done();
         });
     }
 }

@@ -3,12 +3,12 @@ package io.millrace.tiering.lead;
 import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
 import io.millrace.store.Listing;
-import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.RemoteObject;
@@ -56,83 +56,82 @@ final class Inventory {
     }
 
     /// @param endedIds how many of the leader's ids belong to changes that have ended
-    static Promise<StoreResult<Inventory>> take(StoreAccess access, Leadership leadership, long endedIds) {
+    static Task<Inventory> take(StoreAccess access, Leadership leadership, long endedIds) {
         var inventory = new Inventory(access, leadership, endedIds);
         long replaceableMs = access.deletionDueMs();
-        var listed = StoreResult.then(inventory.loadNamed(), _ -> inventory.stored.list());
-        return StoreResult.then(StoreResult.then(listed, inventory::compare), _ -> inventory.confirm(replaceableMs));
+        var listed = inventory.loadNamed().then(_ -> inventory.stored.list());
+        return listed.then(inventory::compare).then(_ -> inventory.confirm(replaceableMs));
     }
 
     /// What an inventory would find after a repair, apart from the objects that the repair writes.
-    static Promise<StoreResult<Inventory>> preview(StoreAccess access, Leadership leadership, Repair repair) {
+    static Task<Inventory> preview(StoreAccess access, Leadership leadership, Repair repair) {
         var inventory = new Inventory(access, leadership, leadership.ids().count());
         inventory.storedEpochs = EpochHistory.of(repair.epochs());
         inventory.storedEnd = repair.endOffset();
         var kept = NamedObjects.of(repair.objects().stream().map(RemoteObject::id));
-        return StoreResult.then(inventory.stored.list(), listed -> inventory.classifyUnnamed(listed, kept))
-                .map(result -> result.map(_ -> inventory));
+        return inventory
+                .stored
+                .list()
+                .then(listed -> inventory.classifyUnnamed(listed, kept))
+                .map(_ -> inventory);
     }
 
-    private Promise<StoreResult<Boolean>> loadNamed() {
+    private Task<Boolean> loadNamed() {
         var summary = remote.objects();
-        if (summary == null) return Steps.done();
-        return stored.contents(summary.manifest())
-                .map(result -> result.map(contents -> {
-                    named = contents;
-                    contents.ifPresent(found ->
-                            storedEpochs = EpochHistory.of(found.manifest().epochs()));
-                    storedEnd = remote.endOffset();
-                    return true;
-                }));
+        if (summary == null) return Task.done();
+        return stored.contents(summary.manifest()).map(contents -> {
+            named = contents;
+            contents.ifPresent(
+                    found -> storedEpochs = EpochHistory.of(found.manifest().epochs()));
+            storedEnd = remote.endOffset();
+            return true;
+        });
     }
 
-    private Promise<StoreResult<Boolean>> compare(Map<String, Long> listed) {
-        if (lacksManifest()) return Steps.done();
+    private Task<Boolean> compare(Map<String, Long> listed) {
+        if (lacksManifest()) return Task.done();
         var needed = Manifest.objectsFrom(
                 named.map(StoredObjects.Contents::objects).orElse(List.of()), remote.startOffset());
-        return StoreResult.then(stored.missing(needed, listed), absent -> {
+        return stored.missing(needed, listed).then(absent -> {
             missing = absent;
             return classifyUnnamed(listed, NamedObjects.of(named));
         });
     }
 
-    private Promise<StoreResult<Boolean>> classifyUnnamed(Map<String, Long> listed, NamedObjects ids) {
+    private Task<Boolean> classifyUnnamed(Map<String, Long> listed, NamedObjects ids) {
         var unnamed = listed.entrySet().stream()
                 .map(entry -> new Listing.Entry(entry.getKey(), entry.getValue()))
                 .filter(entry -> !ids.contains(idOf(entry)))
                 .toList();
         boolean areAllOwn = unnamed.stream().allMatch(entry -> leadership.ids().contains(idOf(entry)));
-        return StoreResult.then(
-                areAllOwn
-                        ? Promise.completed(StoreResult.of(Adoption.NONE))
-                        : new Leftovers(access).adoptionOf(leadership.id()),
-                adoption -> Steps.forEach(unnamed, entry -> classify(entry, adoption)));
+        return (areAllOwn ? Task.of(Adoption.NONE) : new Leftovers(access).adoptionOf(leadership.id()))
+                .then(adoption -> Task.forEach(unnamed, entry -> classify(entry, adoption)));
     }
 
-    private Promise<StoreResult<Boolean>> classify(Listing.Entry entry, Adoption adoption) {
+    private Task<Boolean> classify(Listing.Entry entry, Adoption adoption) {
         var id = idOf(entry);
         boolean isOwn = leadership.ids().contains(id);
         boolean isLeftOver = adoption.excludes(id);
         var isUnknown = isOwn || isLeftOver || !ObjectKeys.Kind.MANIFEST.matches(entry.key())
-                ? Promise.completed(StoreResult.of(false))
+                ? Task.of(false)
                 : isOfOtherHistory(id);
-        return isUnknown.map(result -> result.map(unknown -> {
+        return isUnknown.map(unknown -> {
             hasUnknownRecords |= unknown;
             if (!unknown && !isLeftOver && leadership.ids().isBefore(id, endedIds)) retired.add(entry);
             else if (!isOwn) foreign.add(entry);
             return true;
-        }));
+        });
     }
 
     /// A manifest that cannot be decoded is what a failed upload has left.
-    private Promise<StoreResult<Boolean>> isOfOtherHistory(ObjectId manifest) {
+    private Task<Boolean> isOfOtherHistory(ObjectId manifest) {
         // an epoch has one leader, unless metadata was lost
-        if (manifest.leaderEpoch() == leadership.ids().leaderEpoch()) return Steps.done();
-        return Steps.find(() -> StoreResult.then(stored.refOf(manifest), stored::manifest))
-                .map(result -> result.flatMap(found -> leadership
+        if (manifest.leaderEpoch() == leadership.ids().leaderEpoch()) return Task.done();
+        return ConfirmedRead.find(() -> stored.refOf(manifest).then(stored::manifest))
+                .tryMap(found -> leadership
                         .partition()
-                        .map(partition -> StoreResult.of(found.isPresent() && !hasRecordsOf(found.get(), partition)))
-                        .orElseGet(ManifestChange::interrupted)));
+                        .map(partition -> Result.of(found.isPresent() && !hasRecordsOf(found.get(), partition)))
+                        .orElseGet(ManifestChange::interrupted));
     }
 
     /// Whether the log has or had the records of a manifest. Logs that agree in the epoch of an offset agree before it.
@@ -152,16 +151,15 @@ final class Inventory {
     /// A later leader writes objects that look foreign, and any leader deletes the objects that it has replaced.
     ///
     /// @param replaceableMs before a backup of this time, no object of [#remote] was deleted
-    private Promise<StoreResult<Inventory>> confirm(long replaceableMs) {
-        if (isComplete() && foreign.isEmpty()) return Promise.completed(StoreResult.of(this));
-        return access.latestImage()
-                .map(result -> result.flatMap(image -> {
-                    boolean mayBeReplaced = !leadership.remote().equals(remote)
-                            && image.remoteLogs().clock().backupMs() >= replaceableMs;
-                    return leadership.isOver() || (mayBeReplaced && !isComplete())
-                            ? ManifestChange.interrupted()
-                            : StoreResult.of(this);
-                }));
+    private Task<Inventory> confirm(long replaceableMs) {
+        if (isComplete() && foreign.isEmpty()) return Task.of(this);
+        return access.latestImage().tryMap(image -> {
+            boolean mayBeReplaced = !leadership.remote().equals(remote)
+                    && image.remoteLogs().clock().backupMs() >= replaceableMs;
+            return leadership.isOver() || (mayBeReplaced && !isComplete())
+                    ? ManifestChange.interrupted()
+                    : Result.of(this);
+        });
     }
 
     static ObjectId idOf(Listing.Entry entry) {

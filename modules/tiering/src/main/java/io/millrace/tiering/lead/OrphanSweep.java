@@ -1,8 +1,7 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.write.Retirements;
@@ -17,30 +16,28 @@ final class OrphanSweep {
     private OrphanSweep() {}
 
     /// @return whether there is nothing to do until the next regular sweep
-    static Promise<StoreResult<Boolean>> run(WriteContext context, PartitionId partition, Inventory inventory) {
+    static Task<Boolean> run(WriteContext context, PartitionId partition, Inventory inventory) {
         var access = context.access();
         var holds = access.holds();
         var missing = new Hold(Hold.Reason.MISSING, partition);
-        if (!inventory.isComplete()) return holds.place(missing, access).map(result -> result.map(_ -> false));
-        return StoreResult.then(
-                holds.release(missing, access),
-                _ -> inventory.hasUnknownRecords() || holds.has(Hold.Reason.UNKNOWN, partition)
+        if (!inventory.isComplete()) return holds.place(missing, access).map(_ -> false);
+        return holds.release(missing, access)
+                .then(_ -> inventory.hasUnknownRecords() || holds.has(Hold.Reason.UNKNOWN, partition)
                         ? holds.place(new Hold(Hold.Reason.UNKNOWN, partition), access)
-                                .map(result -> result.map(_ -> false))
+                                .map(_ -> false)
                         : collect(context, partition, inventory));
     }
 
-    private static Promise<StoreResult<Boolean>> collect(
-            WriteContext context, PartitionId partition, Inventory inventory) {
-        if (inventory.awaitsUpload()) return Promise.completed(StoreResult.of(false));
+    private static Task<Boolean> collect(WriteContext context, PartitionId partition, Inventory inventory) {
+        if (inventory.awaitsUpload()) return Task.of(false);
         return Retirements.expired(
                         context.access(),
                         ObjectKeys.prefix(partition),
                         inventory.retired(),
                         entry -> Inventory.idOf(entry).nonce())
-                .map(result -> result.map(expired -> {
+                .map(expired -> {
                     expired.forEach(entry -> context.garbage().add(entry.key()));
                     return !context.garbage().isFull();
-                }));
+                });
     }
 }

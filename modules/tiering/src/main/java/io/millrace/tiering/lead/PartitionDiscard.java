@@ -1,13 +1,11 @@
 package io.millrace.tiering.lead;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.read.Adoption;
 import io.millrace.tiering.write.Deletions;
 import io.millrace.tiering.write.Leadership;
@@ -20,50 +18,44 @@ import java.util.Set;
 /// neither written nor adopted, and ends the holds of the partition. No sweep or change may run meanwhile.
 record PartitionDiscard(WriteContext context, Leadership leadership, Permits transfers, StorageQuery.Discard query) {
 
-    Promise<StoreResult<StorageAnswer.Discarded>> run() {
-        return StoreResult.then(
-                inventory(),
-                inventory -> inventory.isComplete()
+    Task<StorageAnswer.Discarded> run() {
+        return inventory()
+                .then(inventory -> inventory.isComplete()
                         ? delete(inventory, 0)
-                        : StoreResult.then(Repair.plan(context.access(), leadership), this::repair));
+                        : Repair.plan(context.access(), leadership).then(this::repair));
     }
 
-    private Promise<StoreResult<Inventory>> inventory() {
+    private Task<Inventory> inventory() {
         return Inventory.take(context.access(), leadership, leadership.ids().count());
     }
 
-    private Promise<StoreResult<StorageAnswer.Discarded>> repair(Repair repair) {
+    private Task<StorageAnswer.Discarded> repair(Repair repair) {
         long lost = repair.lostOffsets();
         if (lost > 0 && !query.includesMissing())
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.REFUSED,
+            return Task.failed(
+                    Failure.Kind.REFUSED,
                     ("%d offsets of %s are neither on its leader's disk nor in intact objects of this cluster. Put back what"
                                     + " `millrace storage verify` names; or save what other objects have with `millrace topic restore NAME --as NEW`,"
                                     + " and give the rest up with --missing")
-                            .formatted(lost, leadership.name())));
+                            .formatted(lost, leadership.name()));
         if (query.isDryRun())
-            return StoreResult.then(
-                    Inventory.preview(context.access(), leadership, repair), after -> delete(after, lost));
+            return Inventory.preview(context.access(), leadership, repair).then(after -> delete(after, lost));
         context.garbage().forget(Set.of(leadership.id()));
-        var repaired = StoreResult.then(new Upload(context, leadership, transfers).run(repair), _ -> inventory());
-        return StoreResult.then(
-                repaired,
-                after -> after.isComplete() ? delete(after, lost) : Promise.completed(ManifestChange.interrupted()));
+        var repaired = new Upload(context, leadership, transfers).run(repair).then(_ -> inventory());
+        return repaired.then(
+                after -> after.isComplete() ? delete(after, lost) : Task.completed(ManifestChange.interrupted()));
     }
 
-    private Promise<StoreResult<StorageAnswer.Discarded>> delete(Inventory inventory, long lostOffsets) {
-        return StoreResult.then(
-                Deletions.discardLeftovers(context.access(), inventory.foreign(), query.isDryRun()),
-                deleted -> (query.isDryRun() ? Steps.done() : release(inventory))
-                        .map(result ->
-                                result.map(_ -> deleted.plus(new StorageAnswer.Discarded(1, 0, 0, lostOffsets)))));
+    private Task<StorageAnswer.Discarded> delete(Inventory inventory, long lostOffsets) {
+        return Deletions.discardLeftovers(context.access(), inventory.foreign(), query.isDryRun())
+                .then(deleted -> (query.isDryRun() ? Task.done() : release(inventory))
+                        .map(_ -> deleted.plus(new StorageAnswer.Discarded(1, 0, 0, lostOffsets))));
     }
 
-    private Promise<StoreResult<Boolean>> release(Inventory inventory) {
+    private Task<Boolean> release(Inventory inventory) {
         var access = context.access();
-        return StoreResult.then(
-                Adoption.extend(inventory.stored(), access.image().clusterId(), inventory.namedIds()),
-                _ -> Steps.forEach(
+        return Adoption.extend(inventory.stored(), access.image().clusterId(), inventory.namedIds())
+                .then(_ -> Task.forEach(
                         List.of(Hold.Reason.values()),
                         reason -> access.holds().release(new Hold(reason, leadership.id()), access)));
     }

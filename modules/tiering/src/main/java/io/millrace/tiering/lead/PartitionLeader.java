@@ -2,7 +2,8 @@ package io.millrace.tiering.lead;
 
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ManifestSummary;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
@@ -10,10 +11,8 @@ import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;
 import io.millrace.replica.Shards;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.compaction.StoreCompaction;
 import io.millrace.tiering.write.Leadership;
@@ -189,11 +188,11 @@ final class PartitionLeader {
         return access.nowNs() - timeNs >= 0;
     }
 
-    private void runChange(String problem, Supplier<Promise<StoreResult<Boolean>>> change) {
+    private void runChange(String problem, Supplier<Task<Boolean>> change) {
         changeFirstId = leadership.ids().count();
         turns.changes().run(1, change).thenAccept(result -> {
             changeFirstId = NO_ID;
-            if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
+            if (result instanceof Result.Failed<Boolean>(var failure)) {
                 nextChangeNs = access.nowNs() + access.backoffNs(++failures);
                 lastFailure = failure.message();
                 if (failures == LOGGED_FAILURES && failure.isOfObject()) nextSweepNs = access.nowNs();
@@ -207,14 +206,14 @@ final class PartitionLeader {
         });
     }
 
-    private Promise<StoreResult<Boolean>> upload() {
+    private Task<Boolean> upload() {
         long startedNs = access.nowNs();
         return new Upload(context, leadership, turns.transfers())
                 .run(compactionFirstId == NO_ID)
-                .map(result -> result.map(hasCaughtUp -> {
+                .map(hasCaughtUp -> {
                     if (hasCaughtUp) uploads.onCaughtUp(startedNs);
                     return true;
-                }));
+                });
     }
 
     /// Each run writes a manifest, so objects that expire one after the other are dropped together.
@@ -224,11 +223,11 @@ final class PartitionLeader {
                 && Expiry.isDue(partition, summary, access.time().nowMs());
     }
 
-    private Promise<StoreResult<Boolean>> expire() {
+    private Task<Boolean> expire() {
         var open = leadership.partition();
         var summary = leadership.remote().objects();
         return open.isEmpty() || summary == null
-                ? Promise.completed(ManifestChange.interrupted())
+                ? Task.completed(ManifestChange.interrupted())
                 : new Expiry(context, leadership, open.get(), summary).run();
     }
 
@@ -239,17 +238,17 @@ final class PartitionLeader {
     }
 
     /// Needs no store, so it also works if the store is gone for good. The next sweep finds the objects.
-    private Promise<StoreResult<Boolean>> dropAll() {
+    private Task<Boolean> dropAll() {
         var remote = leadership.remote();
         var summary = remote.objects();
         var open = leadership.partition().filter(partition -> summary != null && isAllDeleted(partition, summary));
-        if (open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
         var tiers = open.get().tiers();
         long start = remote.hasRecords() ? Math.min(remote.endOffset(), tiers.firstOffsetOnAllReplicas()) : 0;
         return tiers.commit(leadership.ids().leaderEpoch(), start, new StoreCommand.Replacement(remote.version(), null))
-                .map(isCommitted -> {
+                .tryMap(isCommitted -> {
                     nextSweepNs = access.nowNs();
-                    return isCommitted ? StoreResult.of(true) : ManifestChange.<Boolean>interrupted();
+                    return isCommitted ? Result.of(true) : ManifestChange.<Boolean>interrupted();
                 });
     }
 
@@ -260,13 +259,13 @@ final class PartitionLeader {
         var compaction = new StoreCompaction(context, leadership, partition, summary);
         compaction.rewrite().thenAccept(result -> {
             turns.isCompacting().set(false);
-            if (result.equals(StoreResult.of(true))) {
+            if (result.equals(Result.of(true))) {
                 compacted = compaction;
                 compactionFailures = 0;
                 Shards.execute(access.shard(), this::poll);
                 return;
             }
-            if (result instanceof StoreResult.Failed<Boolean>(var failure) && !leadership.isOver()) {
+            if (result instanceof Result.Failed<Boolean>(var failure) && !leadership.isOver()) {
                 LOG.warn(
                         "partition {} cannot be compacted in the object store now: {}",
                         leadership.name(),
@@ -277,7 +276,7 @@ final class PartitionLeader {
         });
     }
 
-    private Promise<StoreResult<Boolean>> commitCompaction() {
+    private Task<Boolean> commitCompaction() {
         var compaction = Objects.requireNonNull(compacted);
         compacted = null;
         var committed = compaction.commit();
@@ -312,9 +311,9 @@ final class PartitionLeader {
                 .thenAccept(result -> {
                     isSweeping = false;
                     wasHeld = access.holds().has(Hold.Reason.MISSING, leadership.id());
-                    if (result instanceof StoreResult.Failed<Boolean>(var failure) && failure.isOfObject())
+                    if (result instanceof Result.Failed<Boolean>(var failure) && failure.isOfObject())
                         LOG.warn("partition {} cannot be swept: {}", leadership.name(), failure.message());
-                    boolean isComplete = result.equals(StoreResult.of(true)) && nextSweepNs == scheduledNs && !wasHeld;
+                    boolean isComplete = result.equals(Result.of(true)) && nextSweepNs == scheduledNs && !wasHeld;
                     var pause = isComplete
                             ? Retirements.searchInterval(config)
                             : config.deleteDelay().dividedBy(2);
@@ -322,23 +321,22 @@ final class PartitionLeader {
                 });
     }
 
-    private <T> Promise<StoreResult<T>> withInventory(Function<Inventory, Promise<StoreResult<T>>> work) {
+    private <T> Task<T> withInventory(Function<Inventory, Task<T>> work) {
         return turns.sweeps().run(1, () -> {
-            if (leadership.isOver()) return Promise.completed(ManifestChange.<T>interrupted());
+            if (leadership.isOver()) return Task.completed(ManifestChange.<T>interrupted());
             long endedIds = Math.min(leadership.ids().count(), Math.min(changeFirstId, compactionFirstId));
-            return StoreResult.then(Inventory.take(access, leadership, endedIds), work);
+            return Inventory.take(access, leadership, endedIds).then(work);
         });
     }
 
     /// Waits for the running change and compaction, and lets no other begin meanwhile.
-    Promise<StoreResult<StorageAnswer.Discarded>> discard(StorageQuery.Discard query) {
+    Task<StorageAnswer.Discarded> discard(StorageQuery.Discard query) {
         return turns.sweeps().run(1, () -> {
             isDiscarding = true;
-            var idle = Steps.whileTrue(
+            var idle = Task.whileTrue(
                     () -> Math.min(changeFirstId, compactionFirstId) != NO_ID && !leadership.isOver(),
-                    () -> access.after(access.backoffNs(1)).map(StoreResult::of));
-            var discarded = StoreResult.then(
-                    idle, _ -> new PartitionDiscard(context, leadership, turns.transfers(), query).run());
+                    () -> access.after(access.backoffNs(1)).asTask());
+            var discarded = idle.then(_ -> new PartitionDiscard(context, leadership, turns.transfers(), query).run());
             discarded.thenAccept(_ -> {
                 isDiscarding = false;
                 if (query.isDryRun()) return;

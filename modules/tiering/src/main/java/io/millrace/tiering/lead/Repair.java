@@ -2,9 +2,8 @@ package io.millrace.tiering.lead;
 
 import io.millrace.log.EpochHistory;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.read.StoredObjects;
@@ -34,19 +33,20 @@ final class Repair {
     }
 
     /// Changes nothing.
-    static Promise<StoreResult<Repair>> plan(StoreAccess access, Leadership leadership) {
+    static Task<Repair> plan(StoreAccess access, Leadership leadership) {
         var open = leadership.partition();
-        if (open.isEmpty() || leadership.isOver()) return Promise.completed(ManifestChange.interrupted());
+        if (open.isEmpty() || leadership.isOver()) return Task.completed(ManifestChange.interrupted());
         var repair = new Repair(leadership, open.get());
         var stored = new StoredObjects(access.store(), access.loop(), leadership.id());
-        var found = StoreResult.then(IntactLogSearch.run(stored, access.image(), true), RestoredLog::contents);
-        return StoreResult.then(found, contents -> {
+        var found = IntactLogSearch.run(stored, access.image(), true).then(RestoredLog::contents);
+        return found.then(contents -> {
             contents.ifPresent(best -> repair.epochs = best.manifest().epochs());
             var candidates = contents.map(StoredObjects.Contents::objects).orElse(List.of());
-            return StoreResult.then(stored.list(), listed -> stored.missing(candidates, listed))
-                    .map(result -> result.map(missing -> repair.keep(candidates.stream()
+            return stored.list()
+                    .then(listed -> stored.missing(candidates, listed))
+                    .map(missing -> repair.keep(candidates.stream()
                             .filter(object -> !object.isGap() && !missing.contains(object.id()))
-                            .toList())));
+                            .toList()));
         });
     }
 

@@ -5,10 +5,9 @@ import io.millrace.log.read.BatchExport;
 import io.millrace.log.segment.ResumableBatchCursor.CorruptBatchException;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.TransferPace;
 import io.millrace.tiering.format.ObjectBuilder;
@@ -60,29 +59,27 @@ final class SegmentUpload {
     }
 
     /// @param firstOffset the first offset that the object is to cover
-    Promise<StoreResult<RemoteObject>> run(ManifestChange change, TransferPace pace, long firstOffset) {
-        var verified = Steps.whileTrue(() -> !export.isDone() && !builder.isFull(), () -> readNextChunk(pace))
-                .map(this::checkLog);
-        var written = StoreResult.then(
-                verified,
-                _ -> change.writeObject(
-                        new OffsetRange(firstOffset, export.nextOffset()),
-                        times,
-                        builder.chunks(),
-                        () -> builder.body(export.file(), export.firstPositionBytes())));
+    Task<RemoteObject> run(ManifestChange change, TransferPace pace, long firstOffset) {
+        var verified = Task.whileTrue(() -> !export.isDone() && !builder.isFull(), () -> readNextChunk(pace))
+                .mapResult(this::checkLog);
+        var written = verified.then(_ -> change.writeObject(
+                new OffsetRange(firstOffset, export.nextOffset()),
+                times,
+                builder.chunks(),
+                () -> builder.body(export.file(), export.firstPositionBytes())));
         written.thenAccept(_ -> export.close());
         return written;
     }
 
     /// The first chunk does not wait: it is all that the upload of a quiet partition has, and mostly small.
-    private Promise<StoreResult<Boolean>> readNextChunk(TransferPace pace) {
+    private Task<Boolean> readNextChunk(TransferPace pace) {
         long delayNs = builder.chunks().isEmpty()
                 ? 0
                 : pace.delayNs(access.config().sizes().chunkBytes());
-        return access.after(delayNs).flatMap(_ -> access.onFileThread(this::readChunk));
+        return access.after(delayNs).then(_ -> access.onFileThread(this::readChunk));
     }
 
-    private StoreResult<Boolean> readChunk() throws IOException {
+    private Result<Boolean> readChunk() throws IOException {
         try {
             export.read(access.config().sizes().chunkBytes(), builder::add);
         } catch (CorruptBatchException e) {
@@ -91,10 +88,10 @@ final class SegmentUpload {
         }
         var offsets = builder.openOffsets();
         if (offsets.isPresent()) builder.endChunk(export.abortedTransactions(offsets.get()));
-        return StoreResult.of(true);
+        return Result.of(true);
     }
 
-    private StoreResult<Boolean> checkLog(StoreResult<Boolean> read) {
+    private Result<Boolean> checkLog(Result<Boolean> read) {
         if (partition.isOffline() || !partition.tiers().local().isUnchanged(export))
             return ManifestChange.interrupted();
         if (corruption != null) partition.tiers().onCorruptBatch(export.nextOffset(), corruption);

@@ -4,6 +4,7 @@ import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
@@ -13,7 +14,6 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.WakeSchedule;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.TransferPace;
@@ -218,19 +218,21 @@ public final class ShardTiering implements WakeSchedule.Duty {
     }
 
     /// Discards objects in the partitions of a topic that this loop leads. Runs on the loop.
-    public List<Promise<StoreResult<StorageAnswer.Discarded>>> discard(StorageQuery.Discard query) {
-        return access.image().topic(query.topic()).stream()
+    public Promise<List<Result<StorageAnswer.Discarded>>> discard(StorageQuery.Discard query) {
+        return Promise.allOf(access.image().topic(query.topic()).stream()
                 .flatMap(topic -> access.shard().replicas(topic.id()).stream())
                 .filter(ShardTiering::isLed)
                 .map(replica -> discard(replica.id(), query))
-                .toList();
+                .toList());
     }
 
-    private Promise<StoreResult<StorageAnswer.Discarded>> discard(PartitionId id, StorageQuery.Discard query) {
+    private Promise<Result<StorageAnswer.Discarded>> discard(PartitionId id, StorageQuery.Discard query) {
         return access.shard()
                 .find(id.topicId(), id.index())
                 .flatMap(found -> found instanceof Shard.LookupResult.Local(var partition) && partition.isLeader()
-                        ? partition.usage().keepOpenFor(leaderOf(partition).discard(query))
+                        ? partition
+                                .usage()
+                                .keepOpenFor(leaderOf(partition).discard(query).result())
                         : Promise.completed(ManifestChange.interrupted()));
     }
 

@@ -3,13 +3,11 @@ package io.millrace.tiering.lead;
 import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
@@ -56,26 +54,25 @@ final class Upload {
 
     /// @param mayRewriteLast whether the last object may be replaced
     /// @return whether the upload has reached the last stable offset of its start
-    Promise<StoreResult<Boolean>> run(boolean mayRewriteLast) {
+    Task<Boolean> run(boolean mayRewriteLast) {
         var open = copying();
-        if (open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
         targetOffset = open.get().lastStableOffset();
         long firstOffset = UploadSchedule.nextOffset(open.get());
-        if (firstOffset >= targetOffset) return Steps.done();
+        if (firstOffset >= targetOffset) return Task.done();
         var objects = before.objects();
         var written = objects == null ? begin(open.get(), firstOffset) : continueAfter(objects, mayRewriteLast);
-        var committed = StoreResult.then(
-                written,
+        var committed = written.then(
                 _ -> commit(objects == null ? firstOffset : objects.compaction().end()));
         committed.thenAccept(_ -> change.close());
-        return committed.map(result -> result.map(_ -> endOffset >= targetOffset));
+        return committed.map(_ -> endOffset >= targetOffset);
     }
 
     /// Uploads again what the store has lost, and replaces the whole manifest. A sweep finds what that has named.
-    Promise<StoreResult<Boolean>> run(Repair repair) {
+    Task<Boolean> run(Repair repair) {
         var summary = before.objects();
         var open = leadership.partition();
-        if (summary == null || open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        if (summary == null || open.isEmpty()) return Task.completed(ManifestChange.interrupted());
         isRepair = true;
         // the objects may be from before the last compaction
         var uncompacted =
@@ -84,15 +81,10 @@ final class Upload {
         targetOffset = before.endOffset();
         change.addEpochs(EpochHistory.of(repair.epochs()).within(new OffsetRange(0, endOffset)));
         change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(endOffset, targetOffset)));
-        var written = StoreResult.then(
-                Steps.forEach(repair.objects(), change::append),
-                _ -> Steps.whileTrue(() -> endOffset < targetOffset, this::uploadSegments));
-        var committed = StoreResult.then(
-                written,
-                _ -> change.commit(
-                        before,
-                        new ManifestChange.Outcome(0, summary.lastEpoch(), uncompacted),
-                        leadership::partition));
+        var written = Task.forEach(repair.objects(), change::append)
+                .then(_ -> Task.whileTrue(() -> endOffset < targetOffset, this::uploadSegments));
+        var committed = written.then(_ -> change.commit(
+                before, new ManifestChange.Outcome(0, summary.lastEpoch(), uncompacted), leadership::partition));
         committed.thenAccept(_ -> change.close());
         return committed;
     }
@@ -106,20 +98,20 @@ final class Upload {
     /// Each replica has compacted its own log so far. If the next leader continued the first upload, its log might
     /// lack the tombstone for a value that this leader has uploaded. So all of a compacted log is committed at
     /// once.
-    private Promise<StoreResult<Boolean>> begin(Partition partition, long firstOffset) {
+    private Task<Boolean> begin(Partition partition, long firstOffset) {
         endOffset = firstOffset;
         return partition.tiers().logConfig().compaction().isEnabled()
-                ? Steps.whileTrue(() -> endOffset < targetOffset, this::uploadSegments)
+                ? Task.whileTrue(() -> endOffset < targetOffset, this::uploadSegments)
                 : uploadSegments();
     }
 
-    private Promise<StoreResult<Boolean>> continueAfter(ManifestSummary objects, boolean mayRewriteLast) {
+    private Task<Boolean> continueAfter(ManifestSummary objects, boolean mayRewriteLast) {
         endOffset = objects.offsets().end();
         dirtyBytes = objects.compaction().dirtyBytes();
         dirtySinceMs = objects.compaction().dirtySinceMs();
-        return StoreResult.then(
-                context.manifests().load(leadership.id(), objects.manifest()),
-                manifest -> StoreResult.then(change.keep(manifest.pages()), _ -> {
+        return context.manifests()
+                .load(leadership.id(), objects.manifest())
+                .then(manifest -> change.keep(manifest.pages()).then(_ -> {
                     change.addEpochs(manifest.epochs());
                     var last = manifest.lastObject();
                     if (mayRewriteLast
@@ -145,13 +137,13 @@ final class Upload {
     }
 
     /// Uploads the segment at [#endOffset], and the closed segments after it that are due too.
-    private Promise<StoreResult<Boolean>> uploadSegments() {
+    private Task<Boolean> uploadSegments() {
         var open = copying();
-        if (open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
         var partition = open.get();
         var local = partition.tiers().local();
         long offset = Math.max(endOffset, partition.tiers().localStartOffset());
-        if (offset >= targetOffset) return Promise.completed(ManifestChange.interrupted());
+        if (offset >= targetOffset) return Task.completed(ManifestChange.interrupted());
         if (offset > Math.max(endOffset, partition.logStartOffset()))
             LOG.error(
                     "partition {}: the offsets {} to {} are neither in the object store nor in this log",
@@ -160,7 +152,7 @@ final class Upload {
                     offset - 1);
         if (local.endOfCorruptRecords(offset) > offset) return skipCorruptRecords(partition, offset);
 
-        var uploads = new ArrayList<Promise<StoreResult<RemoteObject>>>();
+        var uploads = new ArrayList<Task<RemoteObject>>();
         long coveredEnd = endOffset;
         do {
             var upload = new SegmentUpload(context.access(), partition, new OffsetRange(offset, targetOffset));
@@ -174,9 +166,7 @@ final class Upload {
             coveredEnd = offset;
             if (!fits) break;
         } while (uploads.size() < MAX_SEGMENTS && isDueToo(partition, offset));
-        return Promise.allOf(uploads)
-                .flatMap(results ->
-                        Steps.forEach(results, result -> StoreResult.then(Promise.completed(result), this::append)));
+        return Task.allOf(uploads).handle(_ -> Task.forEach(uploads, upload -> upload.then(this::append)));
     }
 
     private boolean isDueToo(Partition partition, long offset) {
@@ -190,22 +180,22 @@ final class Upload {
     }
 
     /// While another replica may have the records, the upload waits for it.
-    private Promise<StoreResult<Boolean>> skipCorruptRecords(Partition partition, long offset) {
+    private Task<Boolean> skipCorruptRecords(Partition partition, long offset) {
         if (partition.state().replicas().size() > 1)
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.UNAVAILABLE,
+            return Task.failed(
+                    Failure.Kind.UNAVAILABLE,
                     "the records at offset %d are corrupt, and no other replica has restored them yet"
-                            .formatted(offset)));
+                            .formatted(offset));
         var local = partition.tiers().local();
         var offsets = new OffsetRange(endOffset, Math.min(local.endOfCorruptRecords(offset), targetOffset));
         return append(change.lostRecords(offsets, SegmentUpload.times(context.access(), local.segmentAt(offset))));
     }
 
     /// An object does not join the manifest if the object before it has ended early.
-    private Promise<StoreResult<Boolean>> append(RemoteObject object) {
+    private Task<Boolean> append(RemoteObject object) {
         if (object.offsets().first() != endOffset) {
             change.drop(object);
-            return Steps.done();
+            return Task.done();
         }
         endOffset = object.offsets().end();
         dirtyBytes += object.recordBytes();
@@ -213,9 +203,9 @@ final class Upload {
         return change.append(object);
     }
 
-    private Promise<StoreResult<Boolean>> commit(long compactedEnd) {
+    private Task<Boolean> commit(long compactedEnd) {
         var open = copying();
-        if (open.isEmpty() || endOffset <= before.endOffset()) return Promise.completed(ManifestChange.interrupted());
+        if (open.isEmpty() || endOffset <= before.endOffset()) return Task.completed(ManifestChange.interrupted());
         change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(before.endOffset(), endOffset)));
         var compaction = new ManifestSummary.Compaction(compactedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
         return change.commit(

@@ -2,9 +2,7 @@ package io.millrace.tiering.read;
 
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Task;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -34,34 +32,33 @@ public final class Adoption {
     }
 
     /// Nothing is adopted in a partition that the restored topic did not have yet.
-    public static Promise<StoreResult<Adoption>> read(StoredObjects stored, String clusterId) {
+    public static Task<Adoption> read(StoredObjects stored, String clusterId) {
         var first = new StoredObjects(
                 stored.store(),
                 stored.loop(),
                 new PartitionId(stored.partition().topicId(), 0));
-        return StoreResult.then(
-                        stored.note(clusterId, NAME).read(),
-                        own -> own.length > 0 || stored.partition().index() == 0
-                                ? Promise.completed(StoreResult.of(own))
-                                : first.note(clusterId, NAME)
-                                        .read()
-                                        .map(result -> result.map(numbers ->
-                                                LongStream.of(numbers).limit(1).toArray())))
-                .map(result -> result.map(Adoption::new));
+        return stored.note(clusterId, NAME)
+                .read()
+                .then(own -> own.length > 0 || stored.partition().index() == 0
+                        ? Task.of(own)
+                        : first.note(clusterId, NAME)
+                                .read()
+                                .map(numbers -> LongStream.of(numbers).limit(1).toArray()))
+                .map(Adoption::new);
     }
 
-    public Promise<StoreResult<Boolean>> write(StoredObjects stored, String clusterId) {
+    public Task<Boolean> write(StoredObjects stored, String clusterId) {
         return stored.note(clusterId, NAME).write(numbers);
     }
 
     /// Adopts further objects, so that they are deleted when they are retired.
-    public static Promise<StoreResult<Boolean>> extend(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
-        return StoreResult.then(read(stored, clusterId), before -> {
+    public static Task<Boolean> extend(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
+        return read(stored, clusterId).then(before -> {
             var numbers = LongStream.concat(
                             LongStream.of(before.numbers),
                             ids.filter(before::excludes).mapToLong(ObjectId::nonce))
                     .toArray();
-            if (numbers.length == before.numbers.length) return Steps.done();
+            if (numbers.length == before.numbers.length) return Task.done();
             Arrays.sort(numbers, 1, numbers.length);
             return new Adoption(numbers).write(stored, clusterId);
         });

@@ -2,9 +2,7 @@ package io.millrace.tiering.read;
 
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
@@ -68,20 +66,20 @@ final class ChunkLocationCache {
     }
 
     /// Completes at once if the manifest and its page are in memory.
-    Promise<StoreResult<Boolean>> load(PartitionId partition, Position position) {
+    Task<Boolean> load(PartitionId partition, Position position) {
         var collection = new ChunkCollection(position.offset());
-        return StoreResult.then(
-                        manifests.load(partition, position.manifest()),
-                        manifest -> Steps.forEach(
-                                manifest.pagesFrom(position.offset()),
-                                collection::isEmpty,
-                                page -> manifests.load(partition, page).map(result -> result.map(collection::addPage))))
-                .map(result -> result.map(_ -> {
+        return manifests
+                .load(partition, position.manifest())
+                .then(manifest -> Task.forEach(
+                        manifest.pagesFrom(position.offset()),
+                        collection::isEmpty,
+                        page -> manifests.load(partition, page).map(collection::addPage)))
+                .map(_ -> {
                     kept.putLast(position, new Kept(collection.excerpt(), access.nowNs()));
                     positions.add(position);
                     expire();
                     return true;
-                }));
+                });
     }
 
     /// Forgets what has not been used for a while.

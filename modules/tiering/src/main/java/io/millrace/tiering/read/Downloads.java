@@ -1,11 +1,11 @@
 package io.millrace.tiering.read;
 
+import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.ByteRateLimiter;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
@@ -49,7 +49,7 @@ public final class Downloads {
                 new Permits((long) access.config().sizes().chunkBytes() * Math.max(MIN_CHUNKS, MAX_CHUNKS / loopCount));
     }
 
-    public <T> Promise<StoreResult<T>> download(PartitionId partition, ChunkLocation location, Use<T> use) {
+    public <T> Task<T> download(PartitionId partition, ChunkLocation location, Use<T> use) {
         var key = ObjectKeys.of(partition, location.object(), ObjectKeys.Kind.LOG);
         int sizeBytes = location.chunk().sizeBytes();
         return memory.run(weight(location), () -> {
@@ -57,9 +57,9 @@ public final class Downloads {
             var bytes = access.after(rate.delayNs(
                             access.nowNs(), sizeBytes, access.config().limits().downloadBytesPerSecond()))
                     .flatMap(_ -> access.after(pace.delayNs(sizeBytes)))
-                    .flatMap(_ -> access.store()
+                    .then(_ -> access.store()
                             .get(key, location.positionBytes(), buffer.slice(0, sizeBytes), access.loop()));
-            return StoreResult.then(bytes, downloaded -> {
+            return bytes.then(downloaded -> {
                 var used = access.<T>onFileThread(() -> verifyAndUse(downloaded, location, use));
                 used.thenAccept(_ -> buffers.release(buffer));
                 return used;
@@ -67,16 +67,15 @@ public final class Downloads {
         });
     }
 
-    private static <T> StoreResult<T> verifyAndUse(ByteBuffer bytes, ChunkLocation location, Use<T> use)
-            throws IOException {
+    private static <T> Result<T> verifyAndUse(ByteBuffer bytes, ChunkLocation location, Use<T> use) throws IOException {
         try {
             return switch (ChunkContent.verify(bytes, location.chunk())) {
-                case StoreResult.Success<ChunkContent>(var content) -> StoreResult.of(use.apply(content));
-                case StoreResult.Failed<ChunkContent>(var failure) -> new StoreResult.Failed<>(failure);
+                case Result.Success<ChunkContent>(var content) -> Result.of(use.apply(content));
+                case Result.Failed<ChunkContent>(var failure) -> new Result.Failed<>(failure);
             };
         } catch (MalformedRecords e) {
-            return StoreResult.failed(
-                    StoreFailure.Kind.INVALID,
+            return Result.failed(
+                    Failure.Kind.INVALID,
                     "the records before offset %d cannot be decoded: %s"
                             .formatted(location.chunk().endOffset(), e.getMessage()));
         }

@@ -1,11 +1,9 @@
 package io.millrace.tiering.read;
 
 import io.millrace.metadata.image.ObjectId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.store.Listing;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,16 +22,15 @@ public final class Inheritance {
 
     private Inheritance() {}
 
-    public static Promise<StoreResult<Boolean>> write(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
+    public static Task<Boolean> write(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
         var nonces = ids.mapToLong(ObjectId::nonce).sorted().toArray();
-        return nonces.length == 0 ? Steps.done() : stored.note(clusterId, NAME).write(nonces);
+        return nonces.length == 0 ? Task.done() : stored.note(clusterId, NAME).write(nonces);
     }
 
     /// Adopts the inherited objects among `leftovers`, unless it is a dry run.
     ///
     /// @return the other objects
-    public static Promise<StoreResult<List<Listing.Entry>>> adopt(
-            StoreAccess access, List<Listing.Entry> leftovers, boolean isDryRun) {
+    public static Task<List<Listing.Entry>> adopt(StoreAccess access, List<Listing.Entry> leftovers, boolean isDryRun) {
         var clusterId = access.image().clusterId();
         var others = new ArrayList<Listing.Entry>();
         var byPartition = leftovers.stream()
@@ -41,18 +38,18 @@ public final class Inheritance {
                         entry -> ObjectKeys.partitionOf(entry.key()).orElseThrow(),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        var adopted = Steps.forEach(List.copyOf(byPartition.entrySet()), partition -> {
+        var adopted = Task.forEach(List.copyOf(byPartition.entrySet()), partition -> {
             var stored = new StoredObjects(access.store(), access.loop(), partition.getKey());
-            return StoreResult.then(stored.note(clusterId, NAME).read(), nonces -> {
+            return stored.note(clusterId, NAME).read().then(nonces -> {
                 var inherited = new ArrayList<ObjectId>();
                 for (var entry : partition.getValue()) {
                     var id = ObjectKeys.idOf(entry.key()).orElseThrow();
                     if (Arrays.binarySearch(nonces, id.nonce()) >= 0) inherited.add(id);
                     else others.add(entry);
                 }
-                return isDryRun ? Steps.done() : Adoption.extend(stored, clusterId, inherited.stream());
+                return isDryRun ? Task.done() : Adoption.extend(stored, clusterId, inherited.stream());
             });
         });
-        return adopted.map(result -> result.map(_ -> others));
+        return adopted.map(_ -> others);
     }
 }

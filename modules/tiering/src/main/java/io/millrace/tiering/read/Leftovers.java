@@ -1,13 +1,11 @@
 package io.millrace.tiering.read;
 
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,8 +39,7 @@ public final class Leftovers {
     /// Notes the topics whose objects stay unless an [Adoption] says otherwise: the restored topics, whose adoptions
     /// a copy of the bucket may lack, and the topics that were deleted before, which an earlier backup may have.
     /// The note also has a zero, so every restore leaves a note.
-    public static Promise<StoreResult<Boolean>> keepTopics(
-            Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
+    public static Task<Boolean> keepTopics(Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
         return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.TOPICS, KEPT_TOPICS))
                 .write(Stream.concat(Stream.of(Uuid.ZERO_UUID), topics)
                         .mapToLong(Uuid::getLeastSignificantBits)
@@ -50,53 +47,50 @@ public final class Leftovers {
                         .toArray());
     }
 
-    public Promise<StoreResult<Adoption>> adoptionOf(PartitionId owner) {
-        var topics = keptTopics == null
-                ? access.note(ObjectKeys.TOPICS, KEPT_TOPICS).read()
-                : Promise.completed(StoreResult.of(keptTopics));
-        return StoreResult.then(topics, kept -> {
+    public Task<Adoption> adoptionOf(PartitionId owner) {
+        var topics =
+                keptTopics == null ? access.note(ObjectKeys.TOPICS, KEPT_TOPICS).read() : Task.of(keptTopics);
+        return topics.then(kept -> {
             keptTopics = kept;
             if (kept.length == 0) return withoutNotes();
             boolean isKept = Arrays.binarySearch(kept, owner.topicId().getLeastSignificantBits()) >= 0;
             var stored = new StoredObjects(access.store(), access.loop(), owner);
             return Adoption.read(stored, access.image().clusterId())
-                    .map(result -> result.map(found -> isKept && !found.exists() ? NOTHING_ADOPTED : found));
+                    .map(found -> isKept && !found.exists() ? NOTHING_ADOPTED : found);
         });
     }
 
     /// The backups of another cluster show that there was a restore, whose notes are lost.
-    private Promise<StoreResult<Adoption>> withoutNotes() {
+    private Task<Adoption> withoutNotes() {
         var own = ObjectKeys.BACKUPS + access.image().clusterId() + "/";
-        return Steps.listAll(after -> access.store().listFolders(ObjectKeys.BACKUPS, after, access.loop()))
-                .map(result -> result.map(folders ->
-                        folders.stream().allMatch(folder -> folder.key().equals(own))
-                                ? Adoption.NONE
-                                : NOTHING_ADOPTED));
+        return access.store()
+                .listAllFolders(ObjectKeys.BACKUPS, access.loop())
+                .map(folders -> folders.stream().allMatch(folder -> folder.key().equals(own))
+                        ? Adoption.NONE
+                        : NOTHING_ADOPTED);
     }
 
-    public Promise<StoreResult<Boolean>> contains(String key) {
+    public Task<Boolean> contains(String key) {
         var owner = ObjectKeys.partitionOf(key);
         var id = ObjectKeys.idOf(key);
-        if (owner.isEmpty() || id.isEmpty()) return Promise.completed(StoreResult.of(false));
-        var read =
-                owner.get().equals(partition) ? Promise.completed(StoreResult.of(adoption)) : adoptionOf(owner.get());
-        return read.map(result -> result.map(found -> {
+        if (owner.isEmpty() || id.isEmpty()) return Task.of(false);
+        var read = owner.get().equals(partition) ? Task.of(adoption) : adoptionOf(owner.get());
+        return read.map(found -> {
             partition = owner.get();
             adoption = found;
             hasFoundAny |= found.excludes(id.get());
             return found.excludes(id.get());
-        }));
+        });
     }
 
     /// The entries that are left over, or else all other entries.
-    public Promise<StoreResult<List<Listing.Entry>>> select(List<Listing.Entry> entries, boolean areLeftOver) {
+    public Task<List<Listing.Entry>> select(List<Listing.Entry> entries, boolean areLeftOver) {
         var selected = new ArrayList<Listing.Entry>();
-        return Steps.forEach(
+        return Task.forEach(
                         entries,
                         entry -> contains(entry.key())
-                                .map(result ->
-                                        result.map(isLeftOver -> isLeftOver == areLeftOver && selected.add(entry))))
-                .map(result -> result.map(_ -> selected));
+                                .map(isLeftOver -> isLeftOver == areLeftOver && selected.add(entry)))
+                .map(_ -> selected);
     }
 
     public boolean hasFoundAny() {

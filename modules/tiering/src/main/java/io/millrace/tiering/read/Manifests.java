@@ -2,11 +2,10 @@ package io.millrace.tiering.read;
 
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.ManifestCodec;
@@ -38,7 +37,7 @@ public final class Manifests {
     private final int maxEntries;
     private final Permits downloads = new Permits(MAX_DOWNLOADS);
     private final LinkedHashMap<ObjectRef, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<ObjectRef, Promise<StoreResult<Manifest>>> loading = new HashMap<>();
+    private final Map<ObjectRef, Task<Manifest>> loading = new HashMap<>();
     private long entries;
 
     /// @param loopCount the number of event loops
@@ -49,57 +48,56 @@ public final class Manifests {
                 MAX_FULL_PAGES * sizes.pageObjects() * (1 + sizes.objectBytes() / sizes.chunkBytes()) / loopCount;
     }
 
-    public Promise<StoreResult<Manifest>> load(PartitionId partition, ObjectRef ref) {
+    public Task<Manifest> load(PartitionId partition, ObjectRef ref) {
         return load(partition, ref, ObjectKeys.Kind.MANIFEST, bytes -> ManifestCodec.decode(bytes, ref));
     }
 
-    public Promise<StoreResult<List<RemoteObject>>> load(PartitionId partition, Page page) {
+    public Task<List<RemoteObject>> load(PartitionId partition, Page page) {
         return switch (page) {
-            case Page.Inline inline -> Promise.completed(StoreResult.of(inline.objects()));
+            case Page.Inline inline -> Task.of(inline.objects());
             case Page.Stored(var ref, var totals) ->
-                StoreResult.then(
-                        load(
+                load(
                                 partition,
                                 ref,
                                 ObjectKeys.Kind.PAGE,
                                 bytes -> ManifestCodec.decodePage(bytes, ref)
-                                        .map(objects -> new Manifest(List.of(new Page.Inline(objects, totals))))),
-                        wrapped -> load(partition, wrapped.pages().getFirst()));
+                                        .map(objects -> new Manifest(List.of(new Page.Inline(objects, totals)))))
+                        .then(wrapped -> load(partition, wrapped.pages().getFirst()));
         };
     }
 
     /// Callers share a running download.
-    private Promise<StoreResult<Manifest>> load(
+    private Task<Manifest> load(
             PartitionId partition,
             ObjectRef ref,
             ObjectKeys.Kind kind,
-            Function<ByteBuffer, StoreResult<Manifest>> decoder) {
+            Function<ByteBuffer, Result<Manifest>> decoder) {
         var known = kept.get(ref);
-        if (known != null) return Promise.completed(StoreResult.of(known.manifest()));
+        if (known != null) return Task.of(known.manifest());
         var running = loading.get(ref);
         if (running != null) return running;
-        var loaded = download(partition, ref, kind).map(result -> result.flatMap(decoder));
+        var loaded = download(partition, ref, kind).tryMap(decoder);
         loading.put(ref, loaded);
         loaded.thenAccept(result -> {
             loading.remove(ref);
-            if (result instanceof StoreResult.Success<Manifest>(var manifest)) keep(ref, manifest);
+            if (result instanceof Result.Success<Manifest>(var manifest)) keep(ref, manifest);
         });
         return loaded;
     }
 
     /// Passes the objects of `pages` to `step`, in order, as long as `condition` holds.
-    public Promise<StoreResult<Boolean>> forEachObject(
+    public Task<Boolean> forEachObject(
             PartitionId partition,
             List<Page> pages,
             BooleanSupplier condition,
-            Function<RemoteObject, Promise<StoreResult<Boolean>>> step) {
-        return Steps.forEach(
+            Function<RemoteObject, Task<Boolean>> step) {
+        return Task.forEach(
                 pages,
                 condition,
-                page -> StoreResult.then(load(partition, page), objects -> Steps.forEach(objects, condition, step)));
+                page -> load(partition, page).then(objects -> Task.forEach(objects, condition, step)));
     }
 
-    private Promise<StoreResult<ByteBuffer>> download(PartitionId partition, ObjectRef ref, ObjectKeys.Kind kind) {
+    private Task<ByteBuffer> download(PartitionId partition, ObjectRef ref, ObjectKeys.Kind kind) {
         return downloads.run(
                 1,
                 () -> access.store().get(ObjectKeys.of(partition, ref.id(), kind), 0, ref.sizeBytes(), access.loop()));

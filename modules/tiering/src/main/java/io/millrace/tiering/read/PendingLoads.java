@@ -1,11 +1,12 @@
 package io.millrace.tiering.read;
 
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadResult;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -65,8 +66,7 @@ final class PendingLoads {
     ///
     /// @param key      identifies what is downloaded
     /// @param download starts it; empty if it has to wait for space
-    <T> Promise<LoadOutcome> await(
-            Partition partition, Object key, Supplier<Optional<Promise<StoreResult<T>>>> download) {
+    <T> Promise<LoadOutcome> await(Partition partition, Object key, Supplier<Optional<Task<T>>> download) {
         var load = loads.get(key);
         boolean isDue = load == null ? loads.size() < MAX_LOADS : !load.isRunning && access.nowNs() - load.retryNs >= 0;
         if (isDue)
@@ -83,7 +83,7 @@ final class PendingLoads {
         return loads.containsKey(key);
     }
 
-    private <T> Load start(Partition partition, Object key, Promise<StoreResult<T>> running) {
+    private <T> Load start(Partition partition, Object key, Task<T> running) {
         var load = loads.computeIfAbsent(key, _ -> new Load());
         var waiting = new Promise<LoadOutcome>();
         load.waiting = waiting;
@@ -93,20 +93,20 @@ final class PendingLoads {
         running.thenAccept(result -> {
             timer.cancel();
             load.isRunning = false;
-            if (result instanceof StoreResult.Failed<T>(var failure)) onFailure(partition, load, failure);
+            if (result instanceof Result.Failed<T>(var failure)) onFailure(partition, load, failure);
             else loads.remove(key);
             if (!waiting.isDone())
-                waiting.complete(result instanceof StoreResult.Success<T> ? LoadOutcome.LOADED : LoadOutcome.LATER);
+                waiting.complete(result instanceof Result.Success<T> ? LoadOutcome.LOADED : LoadOutcome.LATER);
         });
         return load;
     }
 
-    private void onFailure(Partition partition, Load load, StoreFailure failure) {
+    private void onFailure(Partition partition, Load load, Failure failure) {
         load.misses = failure.isOfObject() ? load.misses + 1 : 0;
         load.failures++;
         load.retryNs = access.nowNs() + Math.min(access.backoffNs(load.failures), TimeUnit.SECONDS.toNanos(2));
         if (load.misses == LOST_AFTER_MISSES) {
-            if (failure.kind() == StoreFailure.Kind.NOT_FOUND) access.holds().reportMissing(partition.id(), access);
+            if (failure.kind() == Failure.Kind.NOT_FOUND) access.holds().reportMissing(partition.id(), access);
             LOG.error(
                     "partition {}: an object in the store is lost: {}. To find all lost objects, type:"
                             + " millrace storage verify",

@@ -5,12 +5,12 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.RemoteReader;
 import io.millrace.replica.TimeResult;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Page;
@@ -78,12 +78,15 @@ final class RemoteTimeSearch {
 
     /// @param isWanted whether anybody still waits for the result
     Promise<TimeResult> run(ObjectRef ref, BooleanSupplier isWanted) {
-        return StoreResult.then(manifests.load(partition, ref), manifest -> {
+        return manifests
+                .load(partition, ref)
+                .then(manifest -> {
                     for (var page : manifest.pages())
                         add(page.totals().offsets(), page.totals().maxTimestampMs(), new Content.OfPage(page));
-                    return Steps.whileTrue(
+                    return Task.whileTrue(
                             () -> isWanted.getAsBoolean() && !isFinished(), () -> examine(candidates.remove()));
                 })
+                .result()
                 .map(this::result);
     }
 
@@ -91,8 +94,8 @@ final class RemoteTimeSearch {
         return candidates.isEmpty() || candidates.element().content() instanceof Content.OfRecord;
     }
 
-    private TimeResult result(StoreResult<Boolean> outcome) {
-        if (outcome instanceof StoreResult.Failed<Boolean>(var failure)) {
+    private TimeResult result(Result<Boolean> outcome) {
+        if (outcome instanceof Result.Failed<Boolean>(var failure)) {
             LOG.debug("a search by timestamp in the object store failed: {}", failure.message());
             return TimeResult.UNAVAILABLE;
         }
@@ -107,16 +110,14 @@ final class RemoteTimeSearch {
             candidates.add(new Candidate(range.first(), maxTimestampMs, content));
     }
 
-    private Promise<StoreResult<Boolean>> examine(Candidate candidate) {
+    private Task<Boolean> examine(Candidate candidate) {
         return switch (candidate.content()) {
-            case Content.OfPage(var page) -> manifests.load(partition, page).map(result -> result.map(this::addChunks));
+            case Content.OfPage(var page) -> manifests.load(partition, page).map(this::addChunks);
             case Content.OfChunk(var location) ->
-                downloads
-                        .download(partition, location, this::findBest)
-                        .map(result -> result.map(best -> {
-                            best.ifPresent(candidates::add);
-                            return true;
-                        }));
+                downloads.download(partition, location, this::findBest).map(best -> {
+                    best.ifPresent(candidates::add);
+                    return true;
+                });
             case Content.OfRecord _ -> throw new IllegalStateException("the search has finished");
         };
     }

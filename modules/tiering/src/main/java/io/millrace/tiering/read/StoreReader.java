@@ -5,13 +5,14 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result.Success;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.RemoteReader;
 import io.millrace.replica.TimeResult;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
@@ -125,12 +126,12 @@ public final class StoreReader implements RemoteReader {
                         : Optional.empty());
     }
 
-    private Promise<StoreResult<CachedChunk>> download(Partition partition, ChunkLocation location) {
+    private Task<CachedChunk> download(Partition partition, ChunkLocation location) {
         var file = access.scratchFiles().next(partition);
         var download = downloads.download(
                 partition.id(), location, content -> CachedChunk.write(location.chunk(), content, file.create()));
         download.thenAccept(result -> {
-            if (result instanceof StoreResult.Success<CachedChunk>(var chunk)) cache.add(location, chunk);
+            if (result instanceof Success<CachedChunk>(var chunk)) cache.add(location, chunk);
             else cache.cancel(location);
         });
         return download;
@@ -156,7 +157,8 @@ public final class StoreReader implements RemoteReader {
         if (summary == null || epoch >= summary.lastEpoch()) return Promise.completed(Optional.empty());
         return epochSearches.run(_ -> manifests
                 .load(partition.id(), summary.manifest())
-                .map(result -> result instanceof StoreResult.Success<Manifest>(var manifest)
+                .result()
+                .map(result -> result instanceof Success<Manifest>(var manifest)
                         ? manifest.endOfEpoch(epoch)
                         : Optional.empty()));
     }

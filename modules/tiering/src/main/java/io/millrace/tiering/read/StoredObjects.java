@@ -3,12 +3,11 @@ package io.millrace.tiering.read;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
@@ -49,91 +48,85 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
     private static final int MAX_MANIFEST_BYTES = 64 << 20;
 
     /// The sizes of the objects that nodes have written, by key. A listing may lack objects.
-    public Promise<StoreResult<NavigableMap<String, Long>>> list() {
-        return Steps.listAll(after -> store.list(ObjectKeys.prefix(partition), after, loop))
-                .map(result -> result.map(entries -> {
-                    var sizes = new TreeMap<String, Long>();
-                    for (var entry : entries)
-                        if (ObjectKeys.partitionOf(entry.key()).equals(Optional.of(partition))
-                                && ObjectKeys.idOf(entry.key()).isPresent()) sizes.put(entry.key(), entry.sizeBytes());
-                    return sizes;
-                }));
+    public Task<NavigableMap<String, Long>> list() {
+        return store.listAll(ObjectKeys.prefix(partition), loop).map(entries -> {
+            var sizes = new TreeMap<String, Long>();
+            for (var entry : entries)
+                if (ObjectKeys.partitionOf(entry.key()).equals(Optional.of(partition))
+                        && ObjectKeys.idOf(entry.key()).isPresent()) sizes.put(entry.key(), entry.sizeBytes());
+            return sizes;
+        });
     }
 
     /// Empty if the manifest or one of its pages is missing or corrupt.
-    public Promise<StoreResult<Optional<Contents>>> contents(ObjectRef ref) {
+    public Task<Optional<Contents>> contents(ObjectRef ref) {
         return contents(ref, this::objects);
     }
 
     /// Like [#contents], but a page that cannot be read becomes a gap with the id of that page.
-    public Promise<StoreResult<Optional<Contents>>> salvage(ObjectRef ref, Consumer<ObjectId> lostPages) {
+    public Task<Optional<Contents>> salvage(ObjectRef ref, Consumer<ObjectId> lostPages) {
         return contents(
                 ref,
-                page -> Steps.find(() -> objects(page))
-                        .map(result -> result.map(found -> found.orElseGet(() -> {
+                page -> ConfirmedRead.find(() -> objects(page))
+                        .map(found -> found.orElseGet(() -> {
                             var id = ((Page.Stored) page).ref().id();
                             lostPages.accept(id);
                             return List.of(RemoteObject.gap(id, page.totals().offsets()));
-                        }))));
+                        })));
     }
 
-    private Promise<StoreResult<Optional<Contents>>> contents(
-            ObjectRef ref, Function<Page, Promise<StoreResult<List<RemoteObject>>>> objectsOf) {
-        return Steps.find(() -> StoreResult.then(manifest(ref), manifest -> {
+    private Task<Optional<Contents>> contents(ObjectRef ref, Function<Page, Task<List<RemoteObject>>> objectsOf) {
+        return ConfirmedRead.find(() -> manifest(ref).then(manifest -> {
             var objects = new ArrayList<RemoteObject>();
-            return Steps.forEach(
-                            manifest.pages(), page -> objectsOf.apply(page).map(result -> result.map(objects::addAll)))
-                    .map(result -> result.map(_ -> new Contents(ref, manifest, objects)));
+            return Task.forEach(manifest.pages(), page -> objectsOf.apply(page).map(objects::addAll))
+                    .map(_ -> new Contents(ref, manifest, objects));
         }));
     }
 
-    public Promise<StoreResult<Manifest>> manifest(ObjectRef ref) {
-        return read(ref, ObjectKeys.Kind.MANIFEST)
-                .map(result -> result.flatMap(bytes -> ManifestCodec.decode(bytes, ref)));
+    public Task<Manifest> manifest(ObjectRef ref) {
+        return read(ref, ObjectKeys.Kind.MANIFEST).tryMap(bytes -> ManifestCodec.decode(bytes, ref));
     }
 
     /// The size and checksum of a manifest that no image names. A second read with them shows damage in transit.
-    public Promise<StoreResult<ObjectRef>> refOf(ObjectId manifest) {
+    public Task<ObjectRef> refOf(ObjectId manifest) {
         return store.getAll(key(manifest, ObjectKeys.Kind.MANIFEST), MAX_MANIFEST_BYTES, loop)
-                .map(result ->
-                        result.map(bytes -> new ObjectRef(manifest, bytes.remaining(), ChunkContent.crc(bytes))));
+                .map(bytes -> new ObjectRef(manifest, bytes.remaining(), ChunkContent.crc(bytes)));
     }
 
-    private Promise<StoreResult<List<RemoteObject>>> objects(Page page) {
+    private Task<List<RemoteObject>> objects(Page page) {
         return switch (page) {
-            case Page.Inline inline -> Promise.completed(StoreResult.of(inline.objects()));
+            case Page.Inline inline -> Task.of(inline.objects());
             case Page.Stored(var ref, var _) ->
-                read(ref, ObjectKeys.Kind.PAGE)
-                        .map(result -> result.flatMap(bytes -> ManifestCodec.decodePage(bytes, ref)));
+                read(ref, ObjectKeys.Kind.PAGE).tryMap(bytes -> ManifestCodec.decodePage(bytes, ref));
         };
     }
 
     /// Downloads and verifies a chunk.
-    public Promise<StoreResult<ChunkContent>> chunk(ChunkLocation location) {
+    public Task<ChunkContent> chunk(ChunkLocation location) {
         return store.get(
                         key(location.object(), ObjectKeys.Kind.LOG),
                         location.positionBytes(),
                         location.chunk().sizeBytes(),
                         loop)
-                .map(result -> result.flatMap(bytes -> ChunkContent.verify(bytes, location.chunk())));
+                .tryMap(bytes -> ChunkContent.verify(bytes, location.chunk()));
     }
 
-    private Promise<StoreResult<ByteBuffer>> read(ObjectRef ref, ObjectKeys.Kind kind) {
+    private Task<ByteBuffer> read(ObjectRef ref, ObjectKeys.Kind kind) {
         return store.getAll(key(ref.id(), kind), ref.sizeBytes(), loop);
     }
 
     /// The ids of the `objects` that are missing or too short.
     ///
     /// @param listed from [#list]; only other objects cost a request
-    public Promise<StoreResult<Set<ObjectId>>> missing(List<RemoteObject> objects, Map<String, Long> listed) {
+    public Task<Set<ObjectId>> missing(List<RemoteObject> objects, Map<String, Long> listed) {
         var missing = new LinkedHashSet<ObjectId>();
-        return Steps.forEach(objects, object -> {
+        return Task.forEach(objects, object -> {
                     var key = key(object.id(), ObjectKeys.Kind.LOG);
-                    if (listed.getOrDefault(key, 0L) >= object.sizeBytes()) return Steps.done();
-                    return Steps.find(() -> store.get(key, object.sizeBytes() - 1, 1, loop))
-                            .map(result -> result.map(lastByte -> lastByte.isPresent() || missing.add(object.id())));
+                    if (listed.getOrDefault(key, 0L) >= object.sizeBytes()) return Task.done();
+                    return ConfirmedRead.find(() -> store.get(key, object.sizeBytes() - 1, 1, loop))
+                            .map(lastByte -> lastByte.isPresent() || missing.add(object.id()));
                 })
-                .map(result -> result.map(_ -> missing));
+                .map(_ -> missing);
     }
 
     public String key(ObjectId id, ObjectKeys.Kind kind) {

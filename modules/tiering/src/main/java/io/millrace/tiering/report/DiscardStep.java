@@ -2,16 +2,16 @@ package io.millrace.tiering.report;
 
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageAnswer.Discarded;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.replica.Shards;
 import io.millrace.store.Listing;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.delay.DelayLogStore;
@@ -47,93 +47,87 @@ final class DiscardStep {
                     "the topic %s is being restored. Complete that, or delete the topic"
                             .formatted(reserved.get().name())));
         var checked = access.check().mayDelete()
-                ? Steps.done()
+                ? Task.done()
                 : refuse("this node cannot delete objects; see `millrace storage status`");
-        return StoreResult.then(checked, _ -> query.topic().isEmpty() ? discardOutsidePartitions() : discardInTopic())
-                .map(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+        return checked.then(_ -> query.topic().isEmpty() ? discardOutsidePartitions() : discardInTopic())
+                .result()
+                .map(result -> result instanceof Result.Failed<Boolean>(var failure)
                         ? new StorageAnswer.Failed(
-                                failure.kind() == StoreFailure.Kind.REFUSED
+                                failure.kind() == Failure.Kind.REFUSED
                                         ? Errors.POLICY_VIOLATION
                                         : Errors.KAFKA_STORAGE_ERROR,
                                 failure.message())
                         : total);
     }
 
-    private Promise<StoreResult<Boolean>> discardInTopic() {
+    private Task<Boolean> discardInTopic() {
         var compared = query.isDryRun() || access.holds().isCurrent()
-                ? Steps.done()
-                : StoreResult.then(
-                        store.backups().newer().find(),
-                        newer -> newer.isEmpty() ? Steps.done() : refuse("the newer backups must be discarded first"));
-        return StoreResult.then(
-                compared,
-                _ -> Steps.forEach(
-                        shards.all(),
-                        shard -> shards.call(
-                                        shard,
-                                        access.shard(),
-                                        _ -> Promise.allOf(
-                                                store.loops().of(shard).discard(query)),
-                                        List::<StoreResult<Discarded>>of)
-                                .flatMap(results ->
-                                        Steps.forEach(results, result -> Promise.completed(count(result))))));
+                ? Task.done()
+                : store.backups()
+                        .newer()
+                        .find()
+                        .then(newer ->
+                                newer.isEmpty() ? Task.done() : refuse("the newer backups must be discarded first"));
+        return compared.then(_ -> Task.forEach(
+                shards.all(),
+                shard -> shards.call(
+                                shard,
+                                access.shard(),
+                                _ -> store.loops().of(shard).discard(query),
+                                List::<Result<Discarded>>of)
+                        .then(results -> Task.forEach(results, result -> Task.completed(count(result))))));
     }
 
     /// Backups go first, so that none names a deleted object.
-    private Promise<StoreResult<Boolean>> discardOutsidePartitions() {
+    private Task<Boolean> discardOutsidePartitions() {
         if (access.image().topics().stream()
                 .anyMatch(topic -> !topic.partitions().stream().allMatch(PartitionState::hasLeader)))
             return refuse("a partition has no leader, so its objects cannot be checked");
         var newer = store.backups().newer();
-        var backups = StoreResult.then(query.isDryRun() ? newer.find() : newer.findAbandoned(), this::discardBackups);
-        var notes = StoreResult.then(
-                backups,
-                _ -> Steps.forEach(
-                        List.of(ObjectKeys.NOTES, ObjectKeys.HOLDS, ObjectKeys.DELAYED), this::discardOfOtherClusters));
-        var objects = StoreResult.then(
-                notes,
-                _ -> Steps.forEachPage(
-                        after -> access.store().list(ObjectKeys.TOPICS, after, access.loop()),
-                        this::discardOfOtherPartitions));
+        var backups = (query.isDryRun() ? newer.find() : newer.findAbandoned()).then(this::discardBackups);
+        var notes = backups.then(_ -> Task.forEach(
+                List.of(ObjectKeys.NOTES, ObjectKeys.HOLDS, ObjectKeys.DELAYED), this::discardOfOtherClusters));
+        var objects = notes.then(
+                _ -> access.store().forEachPage(ObjectKeys.TOPICS, access.loop(), this::discardOfOtherPartitions));
         var obsolete = access.holds().all().stream()
                 .filter(hold -> !query.isDryRun()
                         && access.image().partition(hold.partition()).isEmpty())
                 .toList();
-        return StoreResult.then(
-                objects, _ -> Steps.forEach(obsolete, hold -> access.holds().release(hold, access)));
+        return objects.then(_ -> Task.forEach(obsolete, hold -> access.holds().release(hold, access)));
     }
 
-    private Promise<StoreResult<Boolean>> discardBackups(List<BackupKey> newer) {
+    private Task<Boolean> discardBackups(List<BackupKey> newer) {
         var clusterId = access.image().clusterId();
-        return StoreResult.then(
-                Steps.listAll(after -> access.store().list(ObjectKeys.BACKUPS, after, access.loop())), entries -> {
-                    var unwanted = entries.stream()
-                            .filter(entry -> BackupKey.parse(entry.key())
-                                    .filter(key -> !key.clusterId().equals(clusterId) || newer.contains(key))
-                                    .isPresent())
-                            .toList();
-                    boolean hasOwn = entries.stream()
-                            .anyMatch(entry -> entry.key().startsWith(ObjectKeys.BACKUPS + clusterId + "/"));
-                    return hasOwn || unwanted.isEmpty()
-                            ? discard(unwanted)
-                            : refuse("this cluster has no backup of its own yet; type `millrace storage flush` first");
-                });
+        return access.store().listAll(ObjectKeys.BACKUPS, access.loop()).then(entries -> {
+            var unwanted = entries.stream()
+                    .filter(entry -> BackupKey.parse(entry.key())
+                            .filter(key -> !key.clusterId().equals(clusterId) || newer.contains(key))
+                            .isPresent())
+                    .toList();
+            boolean hasOwn =
+                    entries.stream().anyMatch(entry -> entry.key().startsWith(ObjectKeys.BACKUPS + clusterId + "/"));
+            return hasOwn || unwanted.isEmpty()
+                    ? discard(unwanted)
+                    : refuse("this cluster has no backup of its own yet; type `millrace storage flush` first");
+        });
     }
 
-    private Promise<StoreResult<Boolean>> discardOfOtherClusters(String prefix) {
+    private Task<Boolean> discardOfOtherClusters(String prefix) {
         var own = prefix + access.image().clusterId() + "/";
-        return Steps.forEachPage(
-                after -> access.store().list(prefix, after, access.loop()),
-                page -> discard(page.entries().stream()
-                        .filter(entry -> !entry.key().startsWith(own)
-                                && (ObjectKeys.isNoteOrHold(entry.key()) || DelayLogStore.isPart(entry.key())))
-                        .toList()));
+        return access.store()
+                .forEachPage(
+                        prefix,
+                        access.loop(),
+                        page -> discard(page.entries().stream()
+                                .filter(entry -> !entry.key().startsWith(own)
+                                        && (ObjectKeys.isNoteOrHold(entry.key()) || DelayLogStore.isPart(entry.key())))
+                                .toList()));
     }
 
     /// The image must be newer than the listing: a topic may just have been created. What this cluster has written
     /// to a deleted topic stays for as long as its backups name it.
-    private Promise<StoreResult<Boolean>> discardOfOtherPartitions(Listing page) {
-        return StoreResult.then(access.latestImage(), image -> {
+    private Task<Boolean> discardOfOtherPartitions(Listing page) {
+        return access.latestImage().then(image -> {
             var unknown = new ArrayList<Listing.Entry>();
             var deleted = new ArrayList<Listing.Entry>();
             for (var entry : page.entries())
@@ -141,27 +135,26 @@ final class DiscardStep {
                         .flatMap(_ -> ObjectKeys.partitionOf(entry.key()))
                         .filter(partition -> image.partition(partition).isEmpty())
                         .ifPresent(partition -> (image.wasDeleted(partition.topicId()) ? deleted : unknown).add(entry));
-            return StoreResult.then(
-                    discard(unknown),
-                    _ -> StoreResult.then(
-                            leftovers.select(deleted, true),
-                            found -> Deletions.discardLeftovers(access, found, query.isDryRun())
-                                    .map(this::count)));
+            return discard(unknown)
+                    .then(_ -> leftovers
+                            .select(deleted, true)
+                            .then(found -> Deletions.discardLeftovers(access, found, query.isDryRun())
+                                    .mapResult(this::count)));
         });
     }
 
-    private Promise<StoreResult<Boolean>> discard(List<Listing.Entry> objects) {
-        return Deletions.discard(access, objects, query.isDryRun()).map(this::count);
+    private Task<Boolean> discard(List<Listing.Entry> objects) {
+        return Deletions.discard(access, objects, query.isDryRun()).mapResult(this::count);
     }
 
-    private StoreResult<Boolean> count(StoreResult<Discarded> result) {
+    private Result<Boolean> count(Result<Discarded> result) {
         return result.map(discarded -> {
             total = total.plus(discarded);
             return true;
         });
     }
 
-    private static Promise<StoreResult<Boolean>> refuse(String reason) {
-        return Promise.completed(StoreResult.failed(StoreFailure.Kind.REFUSED, reason));
+    private static Task<Boolean> refuse(String reason) {
+        return Task.failed(Failure.Kind.REFUSED, reason);
     }
 }

@@ -3,12 +3,10 @@ package io.millrace.tiering.report;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageFinding;
 import io.millrace.store.Listing;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.read.NamedObjects;
@@ -39,22 +37,22 @@ final class OrphanSearch {
 
     /// An object of the current leader epoch is no orphan: it is being uploaded, or its leader is about to delete
     /// it.
-    Promise<StoreResult<Boolean>> check(ClusterImage image, Listing.Entry entry, Consumer<StorageFinding> report) {
+    Task<Boolean> check(ClusterImage image, Listing.Entry entry, Consumer<StorageFinding> report) {
         Consumer<String> orphan = detail ->
                 report.accept(new StorageFinding(StorageFinding.Kind.ORPHANED, entry.key(), entry.sizeBytes(), detail));
-        return StoreResult.then(leftovers.contains(entry.key()), isLeftOver -> {
+        return leftovers.contains(entry.key()).then(isLeftOver -> {
             if (!isLeftOver) return explain(image, entry, orphan);
             orphan.accept("the restore has not adopted it" + IS_DISCARDABLE);
-            return Steps.done();
+            return Task.done();
         });
     }
 
-    private Promise<StoreResult<Boolean>> explain(ClusterImage image, Listing.Entry entry, Consumer<String> orphan) {
+    private Task<Boolean> explain(ClusterImage image, Listing.Entry entry, Consumer<String> orphan) {
         var partition = ObjectKeys.partitionOf(entry.key());
         var id = ObjectKeys.idOf(entry.key());
         if (partition.isEmpty() || id.isEmpty()) {
             orphan.accept("no node has written it" + IS_KEPT);
-            return Steps.done();
+            return Task.done();
         }
         var state = image.partition(partition.get());
         if (state.isEmpty()) {
@@ -62,33 +60,32 @@ final class OrphanSearch {
                     image.wasDeleted(partition.get().topicId())
                             ? "its topic was deleted" + IS_DELETED_LATER
                             : "this cluster does not know its topic" + IS_DISCARDABLE);
-            return Steps.done();
+            return Task.done();
         }
-        if (id.get().leaderEpoch() >= state.get().leaderEpoch()) return Steps.done();
+        if (id.get().leaderEpoch() >= state.get().leaderEpoch()) return Task.done();
         var name = image.topic(partition.get().topicId()).orElseThrow().name() + "-"
                 + partition.get().index();
-        return load(partition.get(), image.remoteLogs().of(partition.get()))
-                .map(result -> result.map(known -> {
-                    if (known.isPresent() && !known.get().contains(id.get()))
-                        orphan.accept(
-                                access.holds().count() > 0
-                                        ? name + " does not name it; it is held, see `millrace storage status`"
-                                        : name + " does not need it any more" + IS_DELETED_LATER);
-                    return true;
-                }));
+        return load(partition.get(), image.remoteLogs().of(partition.get())).map(known -> {
+            if (known.isPresent() && !known.get().contains(id.get()))
+                orphan.accept(
+                        access.holds().count() > 0
+                                ? name + " does not name it; it is held, see `millrace storage status`"
+                                : name + " does not need it any more" + IS_DELETED_LATER);
+            return true;
+        });
     }
 
     /// Empty if the manifest is missing or corrupt, which the verification has reported already.
-    private Promise<StoreResult<Optional<NamedObjects>>> load(PartitionId partition, RemoteLog current) {
+    private Task<Optional<NamedObjects>> load(PartitionId partition, RemoteLog current) {
         var summary = current.objects();
-        if (summary == null) return Promise.completed(StoreResult.of(Optional.of(NamedObjects.of(Optional.empty()))));
-        if (current.equals(remote)) return Promise.completed(StoreResult.of(Optional.ofNullable(named)));
+        if (summary == null) return Task.of(Optional.of(NamedObjects.of(Optional.empty())));
+        if (current.equals(remote)) return Task.of(Optional.ofNullable(named));
         return new StoredObjects(access.store(), access.loop(), partition)
                 .contents(summary.manifest())
-                .map(result -> result.map(contents -> {
+                .map(contents -> {
                     remote = current;
                     named = contents.isEmpty() ? null : NamedObjects.of(contents);
                     return Optional.ofNullable(named);
-                }));
+                });
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.tiering.report;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.access.Operation;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
@@ -15,7 +16,6 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.request.Access;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.MeteredStore;
 import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.backup.StoredBackups;
@@ -82,9 +82,10 @@ public final class StorageQueries {
         var access = own.loops().all().getFirst().context().access();
         return new StoredBackups(access.store(), access.loop(), access::onFileThread)
                 .allContents()
+                .result()
                 .map(result -> switch (result) {
-                    case StoreResult.Success<StoredBackups.Contents>(var contents) -> contents.describe();
-                    case StoreResult.Failed<StoredBackups.Contents>(var failure) ->
+                    case Result.Success<StoredBackups.Contents>(var contents) -> contents.describe();
+                    case Result.Failed<StoredBackups.Contents>(var failure) ->
                         new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, failure.message());
                 });
     }

@@ -2,16 +2,17 @@ package io.millrace.tiering.report;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageFinding;
 import io.millrace.model.storage.StorageQuery;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.Page;
@@ -79,12 +80,13 @@ final class VerificationStep {
         var topics = new TreeMap<String, Topic>();
         for (var topic : only.isPresent() ? List.of(only.get()) : image.topics()) topics.put(topic.name(), topic);
         var prefix = only.map(topic -> ObjectKeys.prefix(topic.id())).orElse(ObjectKeys.TOPICS);
-        return Steps.whileTrue(this::mayContinue, () -> switch (cursor) {
+        return Task.whileTrue(this::mayContinue, () -> switch (cursor) {
                     case Cursor.Named named -> checkNext(topics, named);
                     case Cursor.Listed(var after) -> listNext(prefix, after);
-                    case Cursor.End() -> Steps.done();
+                    case Cursor.End() -> Task.done();
                 })
-                .flatMap(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+                .result()
+                .flatMap(result -> result instanceof Result.Failed<Boolean>(var failure)
                         ? failed(
                                 Errors.KAFKA_STORAGE_ERROR,
                                 "the object store %s cannot be read: %s"
@@ -103,17 +105,17 @@ final class VerificationStep {
                 && access.nowNs() - startNs < DURATION_NS;
     }
 
-    private Promise<StoreResult<Boolean>> listNext(String prefix, String after) {
-        return StoreResult.then(retrying(() -> access.store().list(prefix, after, access.loop())), page -> {
+    private Task<Boolean> listNext(String prefix, String after) {
+        return retrying(() -> access.store().list(prefix, after, access.loop())).then(page -> {
             long listedNs = access.nowNs();
             var entries = new ArrayDeque<>(page.entries());
             // an entry may need a manifest, so a page can take longer than a step
-            return Steps.whileTrue(() -> !entries.isEmpty() && access.nowNs() - listedNs < DURATION_NS, () -> {
+            return Task.whileTrue(() -> !entries.isEmpty() && access.nowNs() - listedNs < DURATION_NS, () -> {
                         var entry = entries.remove();
                         cursor = new Cursor.Listed(entry.key());
                         return retrying(() -> orphans.check(image, entry, findings::add));
                     })
-                    .map(result -> {
+                    .mapResult(result -> {
                         if (entries.isEmpty() && !page.hasMore()) cursor = new Cursor.End();
                         return result;
                     });
@@ -121,18 +123,18 @@ final class VerificationStep {
     }
 
     /// Checks some objects of one partition, or moves the cursor to the next partition.
-    private Promise<StoreResult<Boolean>> checkNext(NavigableMap<String, Topic> topics, Cursor.Named at) {
+    private Task<Boolean> checkNext(NavigableMap<String, Topic> topics, Cursor.Named at) {
         var topic = topics.get(at.topic());
         if (topic == null || at.partition() >= topic.partitions().size()) {
             var next = topics.higherKey(at.topic());
             cursor = next == null ? new Cursor.Listed("") : new Cursor.Named(next, 0, 0);
-            return Steps.done();
+            return Task.done();
         }
         var id = new PartitionId(topic.id(), at.partition());
         var summary = image.remoteLogs().of(id).objects();
         if (summary == null || at.offset() >= summary.offsets().end()) {
             cursor = new Cursor.Named(at.topic(), at.partition() + 1, 0);
-            return Steps.done();
+            return Task.done();
         }
         var key = ObjectKeys.of(id, summary.manifest().id(), ObjectKeys.Kind.MANIFEST);
         // from the store, even if it is in memory: the next leader needs it
@@ -143,7 +145,7 @@ final class VerificationStep {
                 manifest -> checkPage(id, at, manifest.pagesFrom(at.offset()).getFirst()));
     }
 
-    private Promise<StoreResult<Boolean>> checkPage(PartitionId id, Cursor.Named at, Page page) {
+    private Task<Boolean> checkPage(PartitionId id, Cursor.Named at, Page page) {
         if (!(page instanceof Page.Stored(var ref, var totals)))
             return checkObjects(id, at, ((Page.Inline) page).objects());
         if (at.offset() <= totals.offsets().first()) context.manifests().forget(ref);
@@ -152,37 +154,35 @@ final class VerificationStep {
         return read(() -> context.manifests().load(id, page), subject, objects -> checkObjects(id, at, objects));
     }
 
-    private Promise<StoreResult<Boolean>> checkObjects(PartitionId id, Cursor.Named at, List<RemoteObject> objects) {
+    private Task<Boolean> checkObjects(PartitionId id, Cursor.Named at, List<RemoteObject> objects) {
         var next = Manifest.objectsFrom(objects, at.offset()).stream()
                 .limit(query.isDeep() ? 1 : MAX_PROBES)
                 .toList();
         var checks = next.stream().map(object -> check(id, at, object)).toList();
-        return allOf(checks)
-                .map(result ->
-                        result.map(_ -> advance(at, next.getLast().offsets().end())));
+        return allOf(checks).map(_ -> advance(at, next.getLast().offsets().end()));
     }
 
-    private Promise<StoreResult<Boolean>> check(PartitionId id, Cursor.Named at, RemoteObject object) {
+    private Task<Boolean> check(PartitionId id, Cursor.Named at, RemoteObject object) {
         var subject = new Subject(
                 at, ObjectKeys.of(id, object.id(), ObjectKeys.Kind.LOG), object.sizeBytes(), object.offsets());
         if (object.isLost())
             findings.add(
                     subject.finding(StorageFinding.Kind.CORRUPT, "they were corrupt on the disk before their upload"));
-        if (object.chunks().isEmpty()) return Steps.done();
+        if (object.chunks().isEmpty()) return Task.done();
         objectCount++;
         bytes += object.sizeBytes();
-        Supplier<Promise<StoreResult<Boolean>>> request = query.isDeep()
+        Supplier<Task<Boolean>> request = query.isDeep()
                 ? () -> allOf(object.locations().stream()
                         .map(location -> retrying(() -> context.downloads().download(id, location, _ -> true)))
                         .toList())
                 : () -> access.store()
                         .get(subject.key(), object.sizeBytes() - 1, 1, access.loop())
-                        .map(result -> result.map(_ -> true));
-        return read(request, subject, _ -> Steps.done());
+                        .map(_ -> true);
+        return read(request, subject, _ -> Task.done());
     }
 
-    private static Promise<StoreResult<Boolean>> allOf(List<Promise<StoreResult<Boolean>>> running) {
-        return Promise.allOf(running).flatMap(results -> Steps.forEach(results, Promise::completed));
+    private static Task<Boolean> allOf(List<Task<Boolean>> running) {
+        return Task.allOf(running).map(_ -> true);
     }
 
     /// An object, and the offsets that cannot be read without it.
@@ -199,40 +199,37 @@ final class VerificationStep {
     }
 
     /// Reads an object. If it is missing or corrupt, that is a finding, and the cursor moves past its offsets.
-    private <T> Promise<StoreResult<Boolean>> read(
-            Supplier<Promise<StoreResult<T>>> request,
-            Subject subject,
-            Function<T, Promise<StoreResult<Boolean>>> next) {
-        return Steps.confirm(() -> retrying(request)).flatMap(result -> switch (result) {
-            case StoreResult.Success<T>(var value) -> next.apply(value);
-            case StoreResult.Failed<T>(var failure) -> Promise.completed(report(subject, failure));
+    private <T> Task<Boolean> read(Supplier<Task<T>> request, Subject subject, Function<T, Task<Boolean>> next) {
+        return ConfirmedRead.run(() -> retrying(request)).handle(result -> switch (result) {
+            case Result.Success<T>(var value) -> next.apply(value);
+            case Result.Failed<T>(var failure) -> Task.completed(report(subject, failure));
         });
     }
 
-    private <T> Promise<StoreResult<T>> retrying(Supplier<Promise<StoreResult<T>>> request) {
+    private <T> Task<T> retrying(Supplier<Task<T>> request) {
         return retrying(request, 1);
     }
 
-    private <T> Promise<StoreResult<T>> retrying(Supplier<Promise<StoreResult<T>>> request, int attempt) {
+    private <T> Task<T> retrying(Supplier<Task<T>> request, int attempt) {
         return request.get()
-                .flatMap(result -> result instanceof StoreResult.Failed<T>(var failure)
-                                && failure.kind() == StoreFailure.Kind.UNAVAILABLE
+                .handle(result -> result instanceof Result.Failed<T>(var failure)
+                                && failure.kind() == Failure.Kind.UNAVAILABLE
                                 && access.nowNs() - startNs < PATIENCE_NS
                         ? access.after(access.backoffNs(Math.min(attempt, MAX_BACKOFFS)))
-                                .flatMap(_ -> retrying(request, attempt + 1))
-                        : Promise.completed(result));
+                                .then(_ -> retrying(request, attempt + 1))
+                        : Task.completed(result));
     }
 
-    private StoreResult<Boolean> report(Subject subject, StoreFailure failure) {
+    private Result<Boolean> report(Subject subject, Failure failure) {
         switch (failure.kind()) {
             case NOT_FOUND ->
                 findings.add(subject.finding(StorageFinding.Kind.MISSING, "the store has no such object"));
             case INVALID -> findings.add(subject.finding(StorageFinding.Kind.CORRUPT, failure.message()));
-            case UNAVAILABLE, REFUSED -> {
-                return new StoreResult.Failed<>(failure);
+            case UNAVAILABLE, REFUSED, UNSUPPORTED -> {
+                return new Result.Failed<>(failure);
             }
         }
-        return StoreResult.of(advance(subject.at(), subject.offsets().end()));
+        return Result.of(advance(subject.at(), subject.offsets().end()));
     }
 
     private boolean advance(Cursor.Named at, long offset) {

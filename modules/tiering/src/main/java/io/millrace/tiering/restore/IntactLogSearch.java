@@ -6,10 +6,9 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Task;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.read.Adoption;
@@ -58,8 +57,8 @@ public final class IntactLogSearch {
     ///
     /// @param image     of a backup
     /// @param mayRepair if not, the result only has the warnings
-    public static Promise<StoreResult<RestoredLog>> run(StoredObjects stored, ClusterImage image, boolean mayRepair) {
-        return StoreResult.then(stored.list(), listed -> {
+    public static Task<RestoredLog> run(StoredObjects stored, ClusterImage image, boolean mayRepair) {
+        return stored.list().then(listed -> {
             int ownEpoch = image.partition(stored.partition()).orElseThrow().leaderEpoch();
             int epoch = ownEpoch;
             if (!listed.isEmpty())
@@ -68,22 +67,20 @@ public final class IntactLogSearch {
             var log = new RestoredLog(stored, image.remoteLogs().of(stored.partition()), epoch);
             var named = log.remote().objects();
             var searched = named == null || !log.remote().hasRecords()
-                    ? Steps.done()
+                    ? Task.done()
                     : new IntactLogSearch(log, named, listed, ownEpoch).search(image.clusterId(), mayRepair);
-            return searched.map(result -> result.map(_ -> log));
+            return searched.map(_ -> log);
         });
     }
 
-    private Promise<StoreResult<Boolean>> search(String clusterId, boolean mayRepair) {
-        return StoreResult.then(consider(named.manifest()), _ -> {
-            if (isComplete()) return Steps.done();
+    private Task<Boolean> search(String clusterId, boolean mayRepair) {
+        return consider(named.manifest()).then(_ -> {
+            if (isComplete()) return Task.done();
             if (best == null)
                 log.warn("its manifest cannot be read: there is no object %s, or it is corrupt".formatted(namedKey()));
             else namedManifest = best.contents().manifest();
-            var tried = mayRepair
-                    ? StoreResult.then(Adoption.read(stored, clusterId), this::considerNeighbours)
-                    : Steps.done();
-            return tried.map(result -> result.map(_ -> conclude(mayRepair)));
+            var tried = mayRepair ? Adoption.read(stored, clusterId).then(this::considerNeighbours) : Task.done();
+            return tried.map(_ -> conclude(mayRepair));
         });
     }
 
@@ -95,7 +92,7 @@ public final class IntactLogSearch {
         return best != null && best.offsets() == wanted.end() - wanted.first();
     }
 
-    private Promise<StoreResult<Boolean>> considerNeighbours(Adoption adoption) {
+    private Task<Boolean> considerNeighbours(Adoption adoption) {
         var neighbours = Stream.of(listed.headMap(namedKey(), false).reversed(), listed.tailMap(namedKey(), false))
                 .flatMap(side -> side.keySet().stream()
                         .filter(ObjectKeys.Kind.MANIFEST::matches)
@@ -103,32 +100,29 @@ public final class IntactLogSearch {
                         .filter(id -> !adoption.excludes(id))
                         .limit(MAX_NEIGHBOURS))
                 .toList();
-        return Steps.forEach(
+        return Task.forEach(
                 neighbours,
                 () -> !isComplete(),
-                id -> StoreResult.then(
-                        Steps.find(() -> stored.refOf(id)),
-                        ref -> ref.map(this::consider).orElseGet(Steps::done)));
+                id -> ConfirmedRead.find(() -> stored.refOf(id))
+                        .then(ref -> ref.map(this::consider).orElseGet(Task::done)));
     }
 
-    private Promise<StoreResult<Boolean>> consider(ObjectRef manifest) {
+    private Task<Boolean> consider(ObjectRef manifest) {
         var missing = new HashSet<ObjectId>();
-        return StoreResult.then(stored.salvage(manifest, missing::add), found -> {
+        return stored.salvage(manifest, missing::add).then(found -> {
             if (found.isEmpty()
                     || !(manifest.equals(named.manifest())
-                            || hasSameHistory(found.get().manifest()))) return Steps.done();
+                            || hasSameHistory(found.get().manifest()))) return Task.done();
             var objects = wantedObjects(found.get());
-            return stored.missing(objects, listed)
-                    .map(result -> result.map(absent -> {
-                        missing.addAll(absent);
-                        long offsets = objects.stream()
-                                .filter(object -> !missing.contains(object.id()))
-                                .mapToLong(this::wantedOffsets)
-                                .sum();
-                        if (best == null || offsets > best.offsets())
-                            best = new Candidate(found.get(), missing, offsets);
-                        return true;
-                    }));
+            return stored.missing(objects, listed).map(absent -> {
+                missing.addAll(absent);
+                long offsets = objects.stream()
+                        .filter(object -> !missing.contains(object.id()))
+                        .mapToLong(this::wantedOffsets)
+                        .sum();
+                if (best == null || offsets > best.offsets()) best = new Candidate(found.get(), missing, offsets);
+                return true;
+            });
         });
     }
 

@@ -5,10 +5,9 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Task;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.read.Adoption;
 import io.millrace.tiering.read.StoredObjects;
@@ -45,10 +44,9 @@ final class LaterManifestSearch {
     /// The log of the image, with the uploads that have followed. Empty if there are none.
     ///
     /// @param untilMs on the clock of the store; uploads with later records are left out
-    Promise<StoreResult<Optional<RemoteLog>>> findContinuation(long untilMs) {
-        return StoreResult.then(
-                Adoption.read(stored, clusterId),
-                adoption -> find(
+    Task<Optional<RemoteLog>> findContinuation(long untilMs) {
+        return Adoption.read(stored, clusterId)
+                .then(adoption -> find(
                         known.startOffset(),
                         (id, manifest) -> !adoption.excludes(id)
                                 && continues(manifest)
@@ -65,48 +63,42 @@ final class LaterManifestSearch {
     }
 
     /// A log whose last records are not in the history of the image. Empty if there is none.
-    Promise<StoreResult<Optional<RemoteLog>>> findUnadopted() {
+    Task<Optional<RemoteLog>> findUnadopted() {
         var named = known.objects();
         var own = named == null
-                ? Promise.completed(StoreResult.of(Optional.<Manifest>empty()))
-                : Steps.find(() -> stored.manifest(named.manifest()));
-        return StoreResult.then(
-                own,
-                history -> StoreResult.then(
-                        Adoption.read(stored, clusterId),
-                        adoption -> find(0, (id, manifest) -> {
-                            long last = manifest.lastObject().offsets().end() - 1;
-                            if (last >= known.endOffset()) return true;
-                            int ownEpoch =
-                                    history.map(found -> found.epochOf(last)).orElse(-1);
-                            return (ownEpoch < 0 || manifest.epochOf(last) < 0)
-                                    ? adoption.excludes(id)
-                                    : ownEpoch != manifest.epochOf(last);
-                        })));
+                ? Task.of(Optional.<Manifest>empty())
+                : ConfirmedRead.find(() -> stored.manifest(named.manifest()));
+        return own.then(history -> Adoption.read(stored, clusterId)
+                .then(adoption -> find(0, (id, manifest) -> {
+                    long last = manifest.lastObject().offsets().end() - 1;
+                    if (last >= known.endOffset()) return true;
+                    int ownEpoch = history.map(found -> found.epochOf(last)).orElse(-1);
+                    return (ownEpoch < 0 || manifest.epochOf(last) < 0)
+                            ? adoption.excludes(id)
+                            : ownEpoch != manifest.epochOf(last);
+                })));
     }
 
-    private Promise<StoreResult<Optional<RemoteLog>>> find(long startOffset, BiPredicate<ObjectId, Manifest> isWanted) {
+    private Task<Optional<RemoteLog>> find(long startOffset, BiPredicate<ObjectId, Manifest> isWanted) {
         var found = new ArrayList<ManifestSummary>();
-        var read = StoreResult.then(
-                stored.list(),
-                listed -> Steps.forEachConcurrently(
+        var read = stored.list()
+                .then(listed -> Task.forEachConcurrently(
                         listed.keySet().stream()
                                 .filter(ObjectKeys.Kind.MANIFEST::matches)
                                 .flatMap(key -> ObjectKeys.idOf(key).stream())
                                 .toList(),
                         MANIFESTS_AT_A_TIME,
-                        id -> Steps.find(() -> StoreResult.then(
-                                        stored.refOf(id),
-                                        ref -> stored.manifest(ref)
-                                                .map(result -> result.map(manifest -> isWanted.test(id, manifest)
-                                                        && found.add(summary(ref, manifest))))))
-                                .map(result -> result.map(_ -> true))));
-        return read.map(result -> result.map(_ -> found.stream()
+                        id -> ConfirmedRead.find(() -> stored.refOf(id)
+                                        .then(ref -> stored.manifest(ref)
+                                                .map(manifest -> isWanted.test(id, manifest)
+                                                        && found.add(summary(ref, manifest)))))
+                                .map(_ -> true)));
+        return read.map(_ -> found.stream()
                 .min(FURTHEST_FIRST)
                 .map(summary -> new RemoteLog(
                         known.version() + 1,
                         Math.max(startOffset, summary.offsets().first()),
-                        summary))));
+                        summary)));
     }
 
     private static ManifestSummary summary(ObjectRef ref, Manifest manifest) {

@@ -5,9 +5,7 @@ import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Task;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.RecentHistory;
 import io.millrace.tiering.cut.CommitSet;
@@ -57,14 +55,14 @@ final class LogEnding {
     }
 
     /// @param positions of the partition at the cuts of the history, the oldest first
-    Promise<StoreResult<Boolean>> run(List<TransactionPosition> positions) {
+    Task<Boolean> run(List<TransactionPosition> positions) {
         if (!positions.isEmpty() && positions.getFirst().committedEnd() > storedEnd && isTiered())
             log.warn(
                     "transactions may be incomplete, because the store lacks records from before the oldest cut of the backup");
         return withContents(contents -> {
             var objects = contents.objects();
             long first = Math.min(firstUnmarked(positions, objects), firstUnknownDelivery(objects));
-            return StoreResult.then(scan.run(objects, first), _ -> {
+            return scan.run(objects, first).then(_ -> {
                 warnIfCompacted();
                 if (backup.recent() != null && !isInCuts() && scan.hasTransactions())
                     log.warn("transactions may be incomplete, because no cut of the backup has these records");
@@ -74,24 +72,20 @@ final class LogEnding {
     }
 
     /// Leaves the log as it is.
-    Promise<StoreResult<Boolean>> runReadOnly() {
-        return withContents(_ -> Steps.done());
+    Task<Boolean> runReadOnly() {
+        return withContents(_ -> Task.done());
     }
 
-    private Promise<StoreResult<Boolean>> withContents(
-            Function<StoredObjects.Contents, Promise<StoreResult<Boolean>>> change) {
-        return StoreResult.then(log.contents(), found -> {
+    private Task<Boolean> withContents(Function<StoredObjects.Contents, Task<Boolean>> change) {
+        return log.contents().then(found -> {
             var contents = found.filter(_ -> log.remote().hasRecords());
-            return contents.map(change)
-                    .orElseGet(Steps::done)
-                    .map(result -> result.map(_ -> {
-                        timeline.reachedBy(scan.intactEnd())
-                                .map(point ->
-                                        new RestoredLog.Completeness(Math.min(point.wallMs(), backup.wallMs()), false))
-                                .or(() -> contents.map(this::estimate))
-                                .ifPresent(log::setCompleteness);
-                        return true;
-                    }));
+            return contents.map(change).orElseGet(Task::done).map(_ -> {
+                timeline.reachedBy(scan.intactEnd())
+                        .map(point -> new RestoredLog.Completeness(Math.min(point.wallMs(), backup.wallMs()), false))
+                        .or(() -> contents.map(this::estimate))
+                        .ifPresent(log::setCompleteness);
+                return true;
+            });
         });
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.tiering.restore;
 
 import io.millrace.disk.PinnedFile;
+import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ScratchFiles;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.ObjectBuilder;
@@ -39,13 +39,13 @@ final class ObjectCopy {
 
     /// @param object has chunks
     /// @return false if it is missing or corrupt
-    Promise<StoreResult<Boolean>> run(RemoteObject object, String targetKey) {
-        var copied = Steps.forEach(object.locations(), location -> Steps.confirm(() -> download(location, 1)))
-                .flatMap(result -> switch (result) {
-                    case StoreResult.Success<Boolean> _ ->
+    Task<Boolean> run(RemoteObject object, String targetKey) {
+        var copied = Task.forEach(object.locations(), location -> ConfirmedRead.run(() -> download(location, 1)))
+                .handle(result -> switch (result) {
+                    case Result.Success<Boolean> _ ->
                         context.writer().write(targetKey, builder.body(Objects.requireNonNull(file), 0), () -> false);
-                    case StoreResult.Failed<Boolean>(var failure) ->
-                        Promise.completed(failure.isOfObject() ? StoreResult.of(false) : result);
+                    case Result.Failed<Boolean>(var failure) ->
+                        Task.completed(failure.isOfObject() ? Result.of(false) : result);
                 });
         copied.thenAccept(_ -> {
             if (file != null) file.unpin();
@@ -53,15 +53,15 @@ final class ObjectCopy {
         return copied;
     }
 
-    private Promise<StoreResult<Boolean>> download(ChunkLocation location, int attempt) {
+    private Task<Boolean> download(ChunkLocation location, int attempt) {
         var access = context.access();
         return context.downloads()
                 .download(source, location, this::add)
-                .flatMap(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
-                                && failure.kind() == StoreFailure.Kind.UNAVAILABLE
+                .handle(result -> result instanceof Result.Failed<Boolean>(var failure)
+                                && failure.kind() == Failure.Kind.UNAVAILABLE
                                 && attempt < MAX_DOWNLOADS
-                        ? access.after(access.backoffNs(attempt)).flatMap(_ -> download(location, attempt + 1))
-                        : Promise.completed(result));
+                        ? access.after(access.backoffNs(attempt)).then(_ -> download(location, attempt + 1))
+                        : Task.completed(result));
     }
 
     private boolean add(ChunkContent content) throws IOException {

@@ -4,9 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupKey;
@@ -32,17 +30,15 @@ final class OriginSearch {
     }
 
     /// @return `source` with the unadopted logs, and with their origin if a backup of it is left
-    Promise<StoreResult<TopicSource>> run(TopicSource source) {
-        var searched = StoreResult.then(
-                stored.allContents(),
-                contents -> Steps.forEach(
+    Task<TopicSource> run(TopicSource source) {
+        var searched = stored.allContents()
+                .then(contents -> Task.forEach(
                         contents.until(Long.MAX_VALUE).stream()
                                 .filter(this::mayBeOfOtherHistory)
                                 .toList(),
                         () -> origin == null,
                         this::read));
-        return searched.map(result ->
-                result.map(_ -> origin == null ? source.after(List.copyOf(unadopted)) : combine(source, origin)));
+        return searched.map(_ -> origin == null ? source.after(List.copyOf(unadopted)) : combine(source, origin));
     }
 
     private boolean mayBeOfOtherHistory(BackupKey key) {
@@ -50,14 +46,12 @@ final class OriginSearch {
                 || !key.clusterId().equals(access.image().clusterId());
     }
 
-    private Promise<StoreResult<Boolean>> read(BackupKey key) {
-        return stored.readNewest(List.of(key))
-                .map(result -> result.map(search -> {
-                    var backup = search.backup();
-                    if (backup != null && unadopted.stream().anyMatch(found -> isOf(backup.image(), found)))
-                        origin = backup;
-                    return true;
-                }));
+    private Task<Boolean> read(BackupKey key) {
+        return stored.readNewest(List.of(key)).map(search -> {
+            var backup = search.backup();
+            if (backup != null && unadopted.stream().anyMatch(found -> isOf(backup.image(), found))) origin = backup;
+            return true;
+        });
     }
 
     /// Whether a log was uploaded by the leader in an image, or by the last leader that has uploaded there.

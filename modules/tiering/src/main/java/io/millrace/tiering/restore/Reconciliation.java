@@ -5,9 +5,7 @@ import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Task;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.GroupOffsets;
 import io.millrace.tiering.backup.RecentHistory;
@@ -69,26 +67,24 @@ final class Reconciliation {
     /// Ends the logs.
     ///
     /// @return the backup, with the offsets and delayed records that fit the logs
-    Promise<StoreResult<Backup>> run(DelayLogStore store) {
+    Task<Backup> run(DelayLogStore store) {
         warnOfHistory();
         warnOfGroups();
         var positions = recent.cuts().positionsOverTime();
-        var ended = Steps.forEachConcurrently(
+        var ended = Task.forEachConcurrently(
                 List.copyOf(logs.values()),
                 LOGS_AT_A_TIME,
                 log -> end(log, positions.getOrDefault(log.stored().partition(), List.of())));
-        return StoreResult.then(
-                        ended,
-                        _ -> Steps.forEach(
-                                List.copyOf(recent.delayLogs().entrySet()),
-                                copy -> count(store, copy.getKey(), copy.getValue())))
-                .map(result -> result.map(_ -> backup.recent() == null
+        return ended.then(_ -> Task.forEach(
+                        List.copyOf(recent.delayLogs().entrySet()),
+                        copy -> count(store, copy.getKey(), copy.getValue())))
+                .map(_ -> backup.recent() == null
                         ? backup
-                        : backup.withOffsets(rollback.groups()).withRecent(recent.withTargets(owedTargets))));
+                        : backup.withOffsets(rollback.groups()).withRecent(recent.withTargets(owedTargets)));
     }
 
     /// A read-only cluster can write no markers, and gets the rest of each transaction with a later backup.
-    Promise<StoreResult<Backup>> runReadOnly() {
+    Task<Backup> runReadOnly() {
         if (backup.recent() == null
                 && image.topic(TopicNameRules.TRANSACTION_STATE).isPresent())
             warnings.add("transactions may be incomplete until their cluster has uploaded the rest");
@@ -97,22 +93,21 @@ final class Reconciliation {
                 .flatMap(set -> set.partitions().keySet().stream()));
         if (!topics.isEmpty())
             warnings.add("transactions are incomplete until their cluster has uploaded the rest: " + topics);
-        return Steps.forEachConcurrently(
+        return Task.forEachConcurrently(
                         List.copyOf(logs.values()),
                         LOGS_AT_A_TIME,
                         log -> new LogEnding(backup, log, null).runReadOnly())
-                .map(result -> result.map(_ -> backup));
+                .map(_ -> backup);
     }
 
-    private Promise<StoreResult<Boolean>> end(RestoredLog log, List<TransactionPosition> positions) {
+    private Task<Boolean> end(RestoredLog log, List<TransactionPosition> positions) {
         var id = log.stored().partition();
         var ending = new LogEnding(backup, log, firstUndone(id));
-        return ending.run(positions)
-                .map(result -> result.map(_ -> {
-                    targets.put(id, ending.target());
-                    if (ending.isRolledBack()) rolledBack.add(topicName(id));
-                    return true;
-                }));
+        return ending.run(positions).map(_ -> {
+            targets.put(id, ending.target());
+            if (ending.isRolledBack()) rolledBack.add(topicName(id));
+            return true;
+        });
     }
 
     /// The restore of a topic also takes uploads after the backup. No cut says whether their commits are whole.
@@ -128,22 +123,21 @@ final class Reconciliation {
                 : null;
     }
 
-    private Promise<StoreResult<Boolean>> count(DelayLogStore store, int index, DelayLogCopy copy) {
+    private Task<Boolean> count(DelayLogStore store, int index, DelayLogCopy copy) {
         OwedRecords.Sink counter = (entry, records) -> {
             delayedRecords.merge(topicName(entry.target()), (long) records.size(), Long::sum);
             owedTargets.computeIfAbsent(entry.target(), targets::get);
-            return Steps.done();
+            return Task.done();
         };
         if (targets.keySet().stream()
                 .noneMatch(
-                        id -> DelayLogPlacement.indexOf(id, recent.delayLogs().size()) == index)) return Steps.done();
-        return OwedRecords.forEach(store, index, copy, targets, counter)
-                .map(result -> result.map(intact -> {
-                    if (!copy.isWhole() || intact.size() < copy.parts().size())
-                        warnings.add(
-                                "the store lacks a part of the log of delayed records: some may be lost, come twice, or come although they were cancelled");
-                    return true;
-                }));
+                        id -> DelayLogPlacement.indexOf(id, recent.delayLogs().size()) == index)) return Task.done();
+        return OwedRecords.forEach(store, index, copy, targets, counter).map(intact -> {
+            if (!copy.isWhole() || intact.size() < copy.parts().size())
+                warnings.add(
+                        "the store lacks a part of the log of delayed records: some may be lost, come twice, or come although they were cancelled");
+            return true;
+        });
     }
 
     private void warnOfHistory() {

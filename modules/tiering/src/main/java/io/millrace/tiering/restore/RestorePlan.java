@@ -8,10 +8,8 @@ import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.delay.DelayLogStore;
@@ -51,30 +49,29 @@ public record RestorePlan(
     /// Changes nothing in the store.
     ///
     /// @param isReadOnly then the plan needs no [#write]
-    public static Promise<StoreResult<RestorePlan>> of(
-            Backup backup, ObjectStore store, Executor loop, boolean isReadOnly) {
+    public static Task<RestorePlan> of(Backup backup, ObjectStore store, Executor loop, boolean isReadOnly) {
         return of(isReadOnly ? backup : withDeletedInput(backup), _ -> true, store, loop, isReadOnly);
     }
 
     /// The same for some topics. Transactions are whole within these, whatever the store has of other topics.
-    public static Promise<StoreResult<RestorePlan>> of(
+    public static Task<RestorePlan> of(
             Backup backup, Predicate<Topic> isWanted, ObjectStore store, Executor loop, boolean isReadOnly) {
         var logs = new LinkedHashMap<PartitionId, RestoredLog>();
-        var searched = Steps.forEachConcurrently(
+        var searched = Task.forEachConcurrently(
                 Backup.partitions(backup.image(), isWanted),
                 PARTITIONS_AT_A_TIME,
                 partition -> IntactLogSearch.run(new StoredObjects(store, loop, partition), backup.image(), !isReadOnly)
-                        .map(result -> result.map(log -> logs.put(partition, log) == null)));
-        return StoreResult.then(searched, _ -> {
+                        .map(log -> logs.put(partition, log) == null));
+        return searched.then(_ -> {
             var reconciliation = new Reconciliation(backup, logs);
             var reconciled =
                     isReadOnly ? reconciliation.runReadOnly() : reconciliation.run(new DelayLogStore(store, loop));
-            return reconciled.map(result -> result.map(planned -> new RestorePlan(
+            return reconciled.map(planned -> new RestorePlan(
                     planned.withImage(imageWith(backup.image(), logs)),
                     logs,
                     reconciliation.findings(planned),
                     store,
-                    loop)));
+                    loop));
         });
     }
 
@@ -113,14 +110,13 @@ public record RestorePlan(
     }
 
     /// Adds what the restored cluster needs to the store. Can be repeated, and does not disturb the owner of the store.
-    public Promise<StoreResult<Boolean>> write(String clusterId) {
+    public Task<Boolean> write(String clusterId) {
         var deleted = backup.image().records().stream()
                 .flatMap(record ->
                         record instanceof MetadataRecord.TopicTombstone(var topic) ? Stream.of(topic) : Stream.empty());
         var restored = logs.keySet().stream().map(PartitionId::topicId).distinct();
-        return StoreResult.then(
-                Leftovers.keepTopics(Stream.concat(deleted, restored), store, loop, clusterId),
-                _ -> Steps.forEachConcurrently(
+        return Leftovers.keepTopics(Stream.concat(deleted, restored), store, loop, clusterId)
+                .then(_ -> Task.forEachConcurrently(
                         List.copyOf(logs.values()),
                         Reconciliation.LOGS_AT_A_TIME,
                         log -> log.write(clusterId, !isCompacted(log.stored().partition()))));

@@ -6,11 +6,9 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.ManifestCodec;
@@ -41,7 +39,7 @@ public final class RestoredLog {
 
     private final StoredObjects stored;
     private final int highestEpoch;
-    private final Map<String, Supplier<Promise<StoreResult<byte[]>>>> newObjects = new LinkedHashMap<>();
+    private final Map<String, Supplier<Task<byte[]>>> newObjects = new LinkedHashMap<>();
     private final Set<ObjectId> shortened = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private RemoteLog remote;
@@ -58,10 +56,10 @@ public final class RestoredLog {
     }
 
     /// Empty if the partition has no objects, or its manifest is lost.
-    public Promise<StoreResult<Optional<StoredObjects.Contents>>> contents() {
+    public Task<Optional<StoredObjects.Contents>> contents() {
         var summary = remote.objects();
         return summary == null || replacement != null
-                ? Promise.completed(StoreResult.of(Optional.ofNullable(replacement)))
+                ? Task.of(Optional.ofNullable(replacement))
                 : stored.contents(summary.manifest());
     }
 
@@ -106,13 +104,13 @@ public final class RestoredLog {
 
     /// Plans a new object. No leader has its epoch, and its nonce follows from its bytes.
     ObjectRef add(ObjectKeys.Kind kind, byte[] bytes) {
-        return add(kind, bytes, () -> Promise.completed(StoreResult.of(bytes)));
+        return add(kind, bytes, () -> Task.of(bytes));
     }
 
     /// The same without keeping the bytes in memory.
     ///
     /// @param source makes the same bytes again
-    ObjectRef add(ObjectKeys.Kind kind, byte[] bytes, Supplier<Promise<StoreResult<byte[]>>> source) {
+    ObjectRef add(ObjectKeys.Kind kind, byte[] bytes, Supplier<Task<byte[]>> source) {
         int crc = ObjectBody.of(bytes).crc32c();
         var id = new ObjectId(restoreEpoch(), ((long) crc << Integer.SIZE) | bytes.length);
         newObjects.put(stored.key(id, kind), source);
@@ -132,15 +130,14 @@ public final class RestoredLog {
     /// Stores the new objects, and which objects the restored cluster may delete later.
     ///
     /// @param mayDelete if not, all objects stay until an operator discards them, or they expire
-    Promise<StoreResult<Boolean>> write(String clusterId, boolean mayDelete) {
-        var written = Steps.forEach(
+    Task<Boolean> write(String clusterId, boolean mayDelete) {
+        var written = Task.forEach(
                 List.copyOf(newObjects.entrySet()),
-                object -> StoreResult.then(object.getValue().get(), bytes -> put(object.getKey(), bytes)));
-        return StoreResult.then(
-                StoreResult.then(written, _ -> contents()),
-                contents -> StoreResult.then(
-                        Inheritance.write(stored, clusterId, contents.stream().flatMap(StoredObjects.Contents::ids)),
-                        _ -> Adoption.of(
+                object -> object.getValue().get().then(bytes -> put(object.getKey(), bytes)));
+        return written.then(_ -> contents())
+                .then(contents -> Inheritance.write(
+                                stored, clusterId, contents.stream().flatMap(StoredObjects.Contents::ids))
+                        .then(_ -> Adoption.of(
                                         firstEpoch(),
                                         contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds))
                                 .write(stored, clusterId)));
@@ -153,11 +150,11 @@ public final class RestoredLog {
                 : contents.ids().filter(id -> !shortened.contains(id));
     }
 
-    private Promise<StoreResult<Boolean>> put(String key, byte[] bytes) {
-        return StoreResult.then(
-                        stored.store().put(key, ObjectBody.of(bytes), stored.loop()),
-                        _ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()))
-                .map(result -> result.map(_ -> true));
+    private Task<Boolean> put(String key, byte[] bytes) {
+        return stored.store()
+                .put(key, ObjectBody.of(bytes), stored.loop())
+                .then(_ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()))
+                .map(_ -> true);
     }
 
     /// This log as one of another partition, with the objects that are planned. The others have yet to be copied.

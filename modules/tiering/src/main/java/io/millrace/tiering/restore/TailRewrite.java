@@ -3,12 +3,11 @@ package io.millrace.tiering.restore;
 import io.millrace.log.EpochHistory;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
-import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.Chunk;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
@@ -48,28 +47,27 @@ final class TailRewrite {
     }
 
     /// @param wallMs the timestamp of the markers
-    Promise<StoreResult<Boolean>> run(StoredObjects.Contents contents, long wallMs) {
-        if (unmarked.isEmpty() && end == log.remote().endOffset()) return Steps.done();
+    Task<Boolean> run(StoredObjects.Contents contents, long wallMs) {
+        if (unmarked.isEmpty() && end == log.remote().endOffset()) return Task.done();
         var kept = contents.objects().stream()
                 .filter(object ->
                         Math.max(object.offsets().first(), log.remote().startOffset()) < end)
                 .toList();
-        return Steps.forEach(kept, this::add)
-                .map(result -> result.map(_ -> {
-                    var epochs = new ArrayList<>(contents.manifest().epochs());
-                    epochs.removeIf(epoch -> epoch.startOffset() >= end);
-                    if (!unmarked.isEmpty() && !objects.isEmpty()) {
-                        addMarkers(wallMs);
-                        // mirrors of the lost cluster have other batches at these offsets
-                        epochs.add(new EpochHistory.Entry(log.restoreEpoch(), end));
-                    }
-                    log.replace(objects, epochs);
-                    return true;
-                }));
+        return Task.forEach(kept, this::add).map(_ -> {
+            var epochs = new ArrayList<>(contents.manifest().epochs());
+            epochs.removeIf(epoch -> epoch.startOffset() >= end);
+            if (!unmarked.isEmpty() && !objects.isEmpty()) {
+                addMarkers(wallMs);
+                // mirrors of the lost cluster have other batches at these offsets
+                epochs.add(new EpochHistory.Entry(log.restoreEpoch(), end));
+            }
+            log.replace(objects, epochs);
+            return true;
+        });
     }
 
     /// The first chunks of an object are an object too, under the same key.
-    private Promise<StoreResult<Boolean>> add(RemoteObject object) {
+    private Task<Boolean> add(RemoteObject object) {
         long objectEnd = Math.min(end, object.offsets().end());
         var unchanged = object.chunks().stream()
                 .takeWhile(chunk -> chunk.endOffset() <= unchangedEnd)
@@ -87,7 +85,7 @@ final class TailRewrite {
                     object.times(),
                     object.isLost(),
                     unchanged));
-        return Steps.forEach(
+        return Task.forEach(
                 changed,
                 location -> addChanged(
                         object,
@@ -99,16 +97,15 @@ final class TailRewrite {
                                         : location.chunk().endOffset())));
     }
 
-    private Promise<StoreResult<Boolean>> addChanged(
-            RemoteObject original, ChunkLocation location, OffsetRange offsets) {
-        Supplier<Promise<StoreResult<ChunkContent>>> read = () ->
-                log.stored().chunk(location).map(result -> result.map(content -> rewrite(content, offsets.end())));
-        return Steps.find(read)
-                .map(result -> result.map(found -> objects.add(found.filter(
+    private Task<Boolean> addChanged(RemoteObject original, ChunkLocation location, OffsetRange offsets) {
+        Supplier<Task<ChunkContent>> read =
+                () -> log.stored().chunk(location).map(content -> rewrite(content, offsets.end()));
+        return ConfirmedRead.find(read)
+                .map(found -> objects.add(found.filter(
                                 content -> content.records().hasRemaining())
-                        .map(content -> newObject(content, offsets, original.times(), () -> Steps.confirm(read)))
+                        .map(content -> newObject(content, offsets, original.times(), () -> ConfirmedRead.run(read)))
                         .orElseGet(() -> new RemoteObject(
-                                original.id(), offsets, original.times(), found.isEmpty(), List.of())))));
+                                original.id(), offsets, original.times(), found.isEmpty(), List.of()))));
     }
 
     private ChunkContent rewrite(ChunkContent content, long chunkEnd) {
@@ -138,18 +135,13 @@ final class TailRewrite {
                 content,
                 new OffsetRange(end, end + markers.size()),
                 objects.getLast().times(),
-                () -> Promise.completed(StoreResult.of(content))));
+                () -> Task.of(content)));
     }
 
     private RemoteObject newObject(
-            ChunkContent content,
-            OffsetRange offsets,
-            RemoteObject.Times times,
-            Supplier<Promise<StoreResult<ChunkContent>>> source) {
+            ChunkContent content, OffsetRange offsets, RemoteObject.Times times, Supplier<Task<ChunkContent>> source) {
         var ref = log.add(
-                ObjectKeys.Kind.LOG,
-                content.toBytes(),
-                () -> source.get().map(result -> result.map(ChunkContent::toBytes)));
+                ObjectKeys.Kind.LOG, content.toBytes(), () -> source.get().map(ChunkContent::toBytes));
         var batches = content.batches();
         long maxTimestampMs =
                 batches.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElseThrow();

@@ -2,11 +2,10 @@ package io.millrace.tiering.restore;
 
 import io.millrace.log.producer.LastDelivery;
 import io.millrace.log.producer.TransactionPosition;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
@@ -41,19 +40,19 @@ final class TailScan {
     }
 
     /// @param first no transaction without a marker begins before it
-    Promise<StoreResult<Boolean>> run(List<RemoteObject> objects, long first) {
+    Task<Boolean> run(List<RemoteObject> objects, long first) {
         var chunks = Manifest.objectsFrom(objects, first).stream()
                 .flatMap(object -> object.locations().stream())
                 .filter(location -> location.chunk().endOffset() > first)
                 .toList();
-        return Steps.forEach(
+        return Task.forEach(
                 chunks,
                 () -> end == log.remote().endOffset(),
-                location -> Steps.find(() -> log.stored().chunk(location))
-                        .map(result -> result.map(found -> {
+                location -> ConfirmedRead.find(() -> log.stored().chunk(location))
+                        .map(found -> {
                             found.ifPresentOrElse(this::onChunk, () -> onMissing(location));
                             return true;
-                        })));
+                        }));
     }
 
     /// Other records after the cut stay, up to the first batch of a transaction.

@@ -1,12 +1,10 @@
 package io.millrace.tiering.restore;
 
+import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.read.StoredObjects;
@@ -42,7 +40,7 @@ final class TopicCopy {
 
     /// @param plan for one topic
     /// @return the logs of `target`, in the order of their partitions
-    Promise<StoreResult<List<RestoredLog>>> run(RestorePlan plan, Uuid target) {
+    Task<List<RestoredLog>> run(RestorePlan plan, Uuid target) {
         var access = context.access();
         // as after the restore of a cluster, records are as old as they were in the backup
         long shiftMs = access.time().nowMs()
@@ -50,49 +48,46 @@ final class TopicCopy {
         totalBytes = plan.logs().values().stream()
                 .mapToLong(log -> log.remote().bytes())
                 .sum();
-        return Steps.forEachConcurrently(List.copyOf(plan.logs().values()), OBJECTS_AT_A_TIME, source -> {
+        return Task.forEachConcurrently(List.copyOf(plan.logs().values()), OBJECTS_AT_A_TIME, source -> {
                     int index = source.stored().partition().index();
                     var copy = source.movedTo(
                             new StoredObjects(access.store(), access.loop(), new PartitionId(target, index)));
                     copies.put(index, copy);
                     source.warnings().forEach(warning -> warn(source, warning));
-                    return StoreResult.then(
-                            copyLog(source, copy, shiftMs),
-                            _ -> copy.write(access.image().clusterId(), true));
+                    return copyLog(source, copy, shiftMs)
+                            .then(_ -> copy.write(access.image().clusterId(), true));
                 })
-                .map(result -> result.map(_ -> List.copyOf(copies.values())));
+                .map(_ -> List.copyOf(copies.values()));
     }
 
-    private Promise<StoreResult<Boolean>> copyLog(RestoredLog source, RestoredLog copy, long shiftMs) {
-        if (!source.remote().hasRecords()) return Steps.done();
-        return StoreResult.then(source.contents(), contents -> {
-            if (contents.isEmpty())
-                return Promise.completed(StoreResult.failed(StoreFailure.Kind.NOT_FOUND, "a manifest has disappeared"));
+    private Task<Boolean> copyLog(RestoredLog source, RestoredLog copy, long shiftMs) {
+        if (!source.remote().hasRecords()) return Task.done();
+        return source.contents().then(contents -> {
+            if (contents.isEmpty()) return Task.failed(Failure.Kind.NOT_FOUND, "a manifest has disappeared");
             var objects = Manifest.objectsFrom(
                     contents.get().objects(), source.remote().startOffset());
             copy.replace(
                     objects.stream().map(object -> shifted(object, shiftMs)).toList(),
                     contents.get().manifest().epochs());
             totalBytes -= source.remote().bytes() - copy.remote().bytes();
-            return StoreResult.then(
-                    copy.stored().list(),
-                    listed -> Steps.forEachConcurrently(objects, OBJECTS_AT_A_TIME, object -> {
+            return copy.stored()
+                    .list()
+                    .then(listed -> Task.forEachConcurrently(objects, OBJECTS_AT_A_TIME, object -> {
                         var key = copy.stored().key(object.id(), ObjectKeys.Kind.LOG);
                         boolean isThere = copy.isPlanned(key) || listed.getOrDefault(key, 0L) == object.sizeBytes();
-                        var copied = isThere ? Steps.done() : transfers.run(1, () -> copyObject(source, object, key));
+                        var copied = isThere ? Task.done() : transfers.run(1, () -> copyObject(source, object, key));
                         copied.thenAccept(_ -> copiedBytes += object.recordBytes());
                         return copied;
                     }));
         });
     }
 
-    private Promise<StoreResult<Boolean>> copyObject(RestoredLog source, RemoteObject object, String key) {
+    private Task<Boolean> copyObject(RestoredLog source, RemoteObject object, String key) {
         if (!isWanted.getAsBoolean())
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.REFUSED, "the new topic was deleted, or another restore continues it"));
+            return Task.failed(Failure.Kind.REFUSED, "the new topic was deleted, or another restore continues it");
         return new ObjectCopy(context, source.stored().partition())
                 .run(object, key)
-                .map(result -> result.map(isCopied -> {
+                .map(isCopied -> {
                     if (!isCopied)
                         warn(
                                 source,
@@ -102,7 +97,7 @@ final class TopicCopy {
                                                 object.offsets().end() - 1,
                                                 key));
                     return true;
-                }));
+                });
     }
 
     private static RemoteObject shifted(RemoteObject object, long shiftMs) {

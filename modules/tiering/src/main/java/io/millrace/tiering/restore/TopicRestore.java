@@ -11,14 +11,14 @@ import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.Backups;
@@ -76,15 +76,15 @@ public final class TopicRestore {
     ///
     /// @param mayRead whether the client may read the topic of a name
     public Promise<StorageAnswer> run(Function<String, Promise<Boolean>> mayRead) {
-        var found = StoreResult.then(
-                StoreResult.then(awaitStore().flatMap(_ -> access.latestImage()), this::check),
-                _ -> new TopicSearch(access, request, this::warn).run());
-        return StoreResult.then(
-                        found,
-                        source -> source.map(wanted -> restoreIfAllowed(wanted, mayRead))
-                                .orElseGet(this::notFound))
+        var found = awaitStore()
+                .handle(_ -> access.latestImage())
+                .then(this::check)
+                .then(_ -> new TopicSearch(access, request, this::warn).run());
+        return found.then(source ->
+                        source.map(wanted -> restoreIfAllowed(wanted, mayRead)).orElseGet(this::notFound))
+                .result()
                 .map(result -> {
-                    if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) {
+                    if (!(result instanceof Result.Failed<Boolean>(var failure))) {
                         LOG.info("topic {} was restored as {}", request.topic(), request.newName());
                         return progress(true);
                     }
@@ -98,14 +98,14 @@ public final class TopicRestore {
     }
 
     /// A node that has just started has yet to check the store.
-    private Promise<StoreResult<Boolean>> awaitStore() {
+    private Task<Boolean> awaitStore() {
         long startNs = access.nowNs();
-        return Steps.whileTrue(
+        return Task.whileTrue(
                 () -> !access.check().mayWrite() && access.nowNs() - startNs < WAIT_NS,
-                () -> access.after(access.backoffNs(1)).map(StoreResult::of));
+                () -> access.after(access.backoffNs(1)).asTask());
     }
 
-    private Promise<StoreResult<Boolean>> check(ClusterImage image) {
+    private Task<Boolean> check(ClusterImage image) {
         var invalid = TopicNameRules.validate(request.newName());
         if (invalid.isPresent()) return refuse(Errors.INVALID_TOPIC_EXCEPTION, invalid.get());
         for (var name : List.of(request.topic(), request.newName()))
@@ -121,13 +121,13 @@ public final class TopicRestore {
                     "topic %s exists. Choose another name with --as, and a time before the loss with --at"
                             .formatted(request.newName()));
         return access.check().mayWrite()
-                ? Steps.done()
+                ? Task.done()
                 : refuse(
                         Errors.KAFKA_STORAGE_ERROR,
                         "the store cannot be used: " + access.check().status().problem());
     }
 
-    private Promise<StoreResult<Boolean>> notFound() {
+    private Task<Boolean> notFound() {
         var atMs = request.atMs();
         return refuse(
                 Errors.UNKNOWN_TOPIC_OR_PARTITION,
@@ -139,17 +139,16 @@ public final class TopicRestore {
     }
 
     /// A request may name a folder, so only the search tells whose records it reveals.
-    private Promise<StoreResult<Boolean>> restoreIfAllowed(
-            TopicSource source, Function<String, Promise<Boolean>> mayRead) {
+    private Task<Boolean> restoreIfAllowed(TopicSource source, Function<String, Promise<Boolean>> mayRead) {
         return mayRead.apply(source.topic().name())
-                .flatMap(isAllowed -> isAllowed
+                .then(isAllowed -> isAllowed
                         ? restore(source)
                         : refuse(
                                 Errors.CLUSTER_AUTHORIZATION_FAILED,
                                 "this restore needs permission to read the topic of " + request.topic()));
     }
 
-    private Promise<StoreResult<Boolean>> restore(TopicSource source) {
+    private Task<Boolean> restore(TopicSource source) {
         var id = source.topic().id();
         backupWallMs = source.backup().wallMs();
         for (var view : source.backup().image().viewsOf(id)) warn("the view %s is not restored".formatted(view.name()));
@@ -160,12 +159,9 @@ public final class TopicRestore {
                     "this copies the topic %s as it is now. For deleted records, or an earlier topic of this name, give --at"
                             .formatted(request.topic()));
         warnOfGroupSettings(source);
-        var planned = StoreResult.then(reserve(source), _ -> plan(source.backup(), id));
-        return StoreResult.then(
-                planned,
-                plan -> StoreResult.then(
-                        copy.run(plan, target),
-                        logs -> StoreResult.then(restoreGroups(plan.backup(), id), _ -> finish(source, plan, logs))));
+        var planned = reserve(source).then(_ -> plan(source.backup(), id));
+        return planned.then(plan -> copy.run(plan, target)
+                .then(logs -> restoreGroups(plan.backup(), id).then(_ -> finish(source, plan, logs))));
     }
 
     /// The order, retries and dead-letter topic of a queue are settings of its group.
@@ -186,7 +182,7 @@ public final class TopicRestore {
     }
 
     /// The topic gets its leaders after its delayed records, since the restore cannot be repeated from then on.
-    private Promise<StoreResult<Boolean>> finish(TopicSource source, RestorePlan plan, List<RestoredLog> logs) {
+    private Task<Boolean> finish(TopicSource source, RestorePlan plan, List<RestoredLog> logs) {
         plan.findings().warnings().forEach(this::warn);
         if (!plan.findings().rolledBackTopics().isEmpty())
             warn("the topic ends before its last upload, so that transactions are whole");
@@ -197,33 +193,33 @@ public final class TopicRestore {
         var backup = origin == null ? plan.backup() : origin;
         var owing = origin == null
                         || origin.image().topic(TopicNameRules.DELAYED_RECORDS).isEmpty()
-                ? Promise.completed(StoreResult.of(plan))
+                ? Task.of(plan)
                 : plan(origin, source.topic().id());
-        var delayed = StoreResult.then(owing, owed -> {
+        var delayed = owing.then(owed -> {
             owed.findings().warnings().forEach(this::warn);
             return retry(() -> backups.restoreDelayed(owed.backup(), _ -> target), access.nowNs());
         });
-        return StoreResult.then(StoreResult.then(delayed, _ -> fill(source, logs)), _ -> warnOfSchemas(backup));
+        return delayed.then(_ -> fill(source, logs)).then(_ -> warnOfSchemas(backup));
     }
 
-    private Promise<StoreResult<RestorePlan>> plan(Backup backup, Uuid id) {
+    private Task<RestorePlan> plan(Backup backup, Uuid id) {
         return RestorePlan.of(backup, topic -> topic.id().equals(id), access.store(), access.loop(), false);
     }
 
     /// New leaders take a moment to load their logs.
-    private <T> Promise<StoreResult<T>> retry(Supplier<Promise<StoreResult<T>>> work, long startNs) {
+    private <T> Task<T> retry(Supplier<Task<T>> work, long startNs) {
         return work.get()
-                .flatMap(result -> result instanceof StoreResult.Failed<T> && access.nowNs() - startNs < WAIT_NS
-                        ? access.after(access.backoffNs(1)).flatMap(_ -> retry(work, startNs))
-                        : Promise.completed(result));
+                .handle(result -> result instanceof Result.Failed<T> && access.nowNs() - startNs < WAIT_NS
+                        ? access.after(access.backoffNs(1)).then(_ -> retry(work, startNs))
+                        : Task.completed(result));
     }
 
     /// They are not imported: their subjects may have other versions by now, and rights of their own.
-    private Promise<StoreResult<Boolean>> warnOfSchemas(Backup backup) {
-        if (backup.schemas().records().isEmpty()) return Steps.done();
-        return retry(() -> backups.missingSchemas(backup), access.nowNs()).map(result -> {
+    private Task<Boolean> warnOfSchemas(Backup backup) {
+        if (backup.schemas().records().isEmpty()) return Task.done();
+        return retry(() -> backups.missingSchemas(backup), access.nowNs()).mapResult(result -> {
             switch (result) {
-                case StoreResult.Success<List<String>>(var missing) -> {
+                case Result.Success<List<String>>(var missing) -> {
                     missing.forEach(schema -> LOG.warn("this cluster lacks a schema of the backup: {}", schema));
                     if (!missing.isEmpty())
                         warn(
@@ -231,16 +227,16 @@ public final class TopicRestore {
                                         .formatted(
                                                 missing.size(), access.context().nodeId()));
                 }
-                case StoreResult.Failed<List<String>>(var failure) ->
+                case Result.Failed<List<String>>(var failure) ->
                     warn("schemas of the records may be missing; _schemas cannot be read: " + failure.message());
             }
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
-    private Promise<StoreResult<Boolean>> reserve(TopicSource source) {
+    private Task<Boolean> reserve(TopicSource source) {
         var creation = source.creation(request.newName(), access);
-        return StoreResult.then(send(new TopicCommand.ReserveTopic(creation)), _ -> {
+        return send(new TopicCommand.ReserveTopic(creation)).then(_ -> {
             target = access.image()
                     .topic(request.newName())
                     .map(Topic::id)
@@ -248,14 +244,14 @@ public final class TopicRestore {
                             id, creation.topics().getFirst().id()))
                     .orElse(Uuid.ZERO_UUID);
             return isReserved()
-                    ? Steps.done()
+                    ? Task.done()
                     : refuse(Errors.INVALID_REQUEST, "the new topic was deleted or replaced meanwhile");
         });
     }
 
     /// Groups continue only in a topic that has its old name.
-    private Promise<StoreResult<Boolean>> restoreGroups(Backup backup, Uuid source) {
-        if (!request.newName().equals(request.topic()) || !isReserved()) return Steps.done();
+    private Task<Boolean> restoreGroups(Backup backup, Uuid source) {
+        if (!request.newName().equals(request.topic()) || !isReserved()) return Task.done();
         var groups = new ArrayList<GroupOffsets>();
         for (var group : backup.restoredGroups()) {
             var offsets = group.offsets().stream()
@@ -268,24 +264,24 @@ public final class TopicRestore {
                     .toList();
             if (!offsets.isEmpty()) groups.add(new GroupOffsets(group.group(), group.isShareGroup(), offsets));
         }
-        return backups.restoreGroups(groups).flatMap(failed -> {
+        return backups.restoreGroups(groups).then(failed -> {
             for (var group : groups)
                 if (failed.containsKey(group.group()))
                     warn(
                             "group %s did not get its offsets back (%s). Stop its members, and set these with `millrace group reset-offsets`: %s"
                                     .formatted(group.group(), failed.get(group.group()), describe(group)));
-            return failed.isEmpty() ? Steps.done() : keepConsumedRecords();
+            return failed.isEmpty() ? Task.done() : keepConsumedRecords();
         });
     }
 
     /// `retention.consumers=*` does not wait for a group without offsets.
-    private Promise<StoreResult<Boolean>> keepConsumedRecords() {
+    private Task<Boolean> keepConsumedRecords() {
         var setting = TopicSettings.RETENTION_CONSUMERS;
         var groups = access.context()
                 .topicValues()
                 .apply(access.image(), request.newName())
                 .get(setting);
-        if (!groups.contains(TopicSettings.ALL_CONSUMERS)) return Steps.done();
+        if (!groups.contains(TopicSettings.ALL_CONSUMERS)) return Task.done();
         warn("retention.consumers=* is switched off. Set it again when all groups have their offsets");
         var edit = new ConfigCommand.ConfigEdit(setting.name(), ConfigCommand.Op.SET, "");
         return send(new ConfigCommand.AlterConfigs(
@@ -299,7 +295,7 @@ public final class TopicRestore {
                 .collect(Collectors.joining(", "));
     }
 
-    private Promise<StoreResult<Boolean>> fill(TopicSource source, List<RestoredLog> logs) {
+    private Task<Boolean> fill(TopicSource source, List<RestoredLog> logs) {
         partitions = logs.stream()
                 .map(log ->
                         new OffsetRange(log.remote().startOffset(), log.remote().endOffset()))
@@ -325,18 +321,18 @@ public final class TopicRestore {
     }
 
     /// Succeeds when this loop's image has the outcome.
-    private Promise<StoreResult<Boolean>> send(ControllerCommand command) {
+    private Task<Boolean> send(ControllerCommand command) {
         return access.context()
                 .peers()
                 .sendCommand(command, access.loop())
-                .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                .then(response -> response instanceof ControllerResponse.Refused refused
                         ? refuse(refused.code(), refused.message())
-                        : access.latestImage().map(result -> result.map(_ -> true)));
+                        : access.latestImage().map(_ -> true));
     }
 
-    private Promise<StoreResult<Boolean>> refuse(Errors error, String reason) {
+    private Task<Boolean> refuse(Errors error, String reason) {
         code = error;
-        return Promise.completed(StoreResult.failed(StoreFailure.Kind.REFUSED, reason));
+        return Task.failed(Failure.Kind.REFUSED, reason);
     }
 
     private boolean isReserved() {

@@ -7,11 +7,9 @@ import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
-import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageQuery;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupKey;
@@ -57,25 +55,25 @@ final class TopicSearch {
     }
 
     /// Empty if the store has no such topic, or with `isUnadopted`, no such records.
-    Promise<StoreResult<Optional<TopicSource>>> run() {
-        var searched = StoreResult.then(stored.allContents(), contents -> {
+    Task<Optional<TopicSource>> run() {
+        var searched = stored.allContents().then(contents -> {
             allBackups = contents.until(Long.MAX_VALUE);
-            return Steps.forEach(
+            return Task.forEach(
                     contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE)),
                     () -> found == null,
                     this::read);
         });
-        return StoreResult.then(searched, _ -> {
+        return searched.then(_ -> {
             var source = found == null ? nameless : found;
-            if (source == null) return Promise.completed(StoreResult.of(Optional.<TopicSource>empty()));
+            if (source == null) return Task.of(Optional.<TopicSource>empty());
             return request.atMs() != null
                     ? atTime(source, request.atMs())
-                    : StoreResult.then(withLaterPartitions(source), this::withLaterUploads);
+                    : withLaterPartitions(source).then(this::withLaterUploads);
         });
     }
 
     /// Only records follow between two backups. With delays not even these do: they may wait in the backup too.
-    private Promise<StoreResult<Optional<TopicSource>>> atTime(TopicSource source, long atMs) {
+    private Task<Optional<TopicSource>> atTime(TopicSource source, long atMs) {
         var backup = source.backup();
         boolean hasDelays = backup.image()
                 .config(ConfigResource.topic(source.topic().name()))
@@ -93,21 +91,19 @@ final class TopicSearch {
                                                     : "delayed records, transactions, deletions and the records that followed them",
                                             Instant.ofEpochMilli(backup.wallMs()),
                                             Instant.ofEpochMilli(nextMs))));
-        return hasDelays ? Promise.completed(StoreResult.of(Optional.of(source))) : withLaterUploads(source);
+        return hasDelays ? Task.of(Optional.of(source)) : withLaterUploads(source);
     }
 
-    private Promise<StoreResult<Boolean>> read(BackupKey key) {
-        return stored.readNewest(List.of(key))
-                .map(result -> result.map(search -> {
-                    var backup = search.backup();
-                    if (backup == null)
-                        warnings.accept("the backup %s cannot be read, and was passed over".formatted(key));
-                    // the cuts of a backup say nothing about the records of another history
-                    else
-                        found = sourceIn(request.isUnadopted() ? backup.withRecent(RecentHistory.EMPTY) : backup)
-                                .orElse(null);
-                    return true;
-                }));
+    private Task<Boolean> read(BackupKey key) {
+        return stored.readNewest(List.of(key)).map(search -> {
+            var backup = search.backup();
+            if (backup == null) warnings.accept("the backup %s cannot be read, and was passed over".formatted(key));
+            // the cuts of a backup say nothing about the records of another history
+            else
+                found = sourceIn(request.isUnadopted() ? backup.withRecent(RecentHistory.EMPTY) : backup)
+                        .orElse(null);
+            return true;
+        });
     }
 
     private Optional<TopicSource> sourceIn(Backup backup) {
@@ -138,10 +134,11 @@ final class TopicSearch {
         return new TopicSource(backup.withImage(image), image.topic(id).orElseThrow(), null);
     }
 
-    private Promise<StoreResult<TopicSource>> withLaterPartitions(TopicSource source) {
+    private Task<TopicSource> withLaterPartitions(TopicSource source) {
         var id = source.topic().id();
-        return Steps.listAll(after -> access.store().listFolders(ObjectKeys.prefix(id), after, access.loop()))
-                .map(result -> result.map(folders -> {
+        return access.store()
+                .listAllFolders(ObjectKeys.prefix(id), access.loop())
+                .map(folders -> {
                     int last = folders.stream()
                             .map(folder -> PARTITION_FOLDER.matcher(folder.key()))
                             .filter(Matcher::matches)
@@ -153,7 +150,7 @@ final class TopicSearch {
                                     .<MetadataRecord>mapToObj(
                                             index -> new MetadataRecord.PartitionCreated(id, index, UNKNOWN_STATE))
                                     .toList());
-                }));
+                });
     }
 
     /// The requested time on the clock of the store, or earlier. That clock may stand still, so the time is counted
@@ -168,22 +165,21 @@ final class TopicSearch {
                 .orElse(backup.image().remoteLogs().clock().nowMs() + (atMs - backup.wallMs()));
     }
 
-    private Promise<StoreResult<Optional<TopicSource>>> withLaterUploads(TopicSource source) {
+    private Task<Optional<TopicSource>> withLaterUploads(TopicSource source) {
         var records = new ArrayList<MetadataRecord.RemoteLogSet>();
-        var searched = Steps.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
+        var searched = Task.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
             var objects = new StoredObjects(access.store(), access.loop(), partition);
             var later = request.isUnadopted()
                     ? new LaterManifestSearch(objects, access.image()).findUnadopted()
                     : new LaterManifestSearch(objects, source.backup().image())
                             .findContinuation(untilMs(source.backup()));
-            return later.map(result -> result.map(
-                    log -> log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get()))));
+            return later.map(
+                    log -> log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get())));
         });
-        return StoreResult.then(searched, _ -> {
-            if (!request.isUnadopted())
-                return Promise.completed(StoreResult.of(Optional.of(source.after(List.copyOf(records)))));
-            if (records.isEmpty()) return Promise.completed(StoreResult.of(Optional.<TopicSource>empty()));
-            return new OriginSearch(access, stored, records).run(source).map(result -> result.map(Optional::of));
+        return searched.then(_ -> {
+            if (!request.isUnadopted()) return Task.of(Optional.of(source.after(List.copyOf(records))));
+            if (records.isEmpty()) return Task.of(Optional.<TopicSource>empty());
+            return new OriginSearch(access, stored, records).run(source).map(Optional::of);
         });
     }
 }

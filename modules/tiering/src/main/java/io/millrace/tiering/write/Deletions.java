@@ -1,11 +1,10 @@
 package io.millrace.tiering.write;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.store.Listing;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.read.Inheritance;
 import java.util.ArrayList;
@@ -20,40 +19,36 @@ public final class Deletions {
     private Deletions() {}
 
     /// @param isAllowed asked before each request
-    public static Promise<StoreResult<Boolean>> run(
-            StoreAccess access, List<Listing.Entry> objects, BooleanSupplier isAllowed) {
-        var outcomes = new ArrayList<StoreResult<Boolean>>();
+    public static Task<Boolean> run(StoreAccess access, List<Listing.Entry> objects, BooleanSupplier isAllowed) {
+        var outcomes = new ArrayList<Result<Boolean>>();
         // an object that cannot be deleted does not hold up the others
-        return StoreResult.then(
-                Steps.forEachConcurrently(
+        return Task.forEachConcurrently(
                         objects,
                         AT_A_TIME,
                         object -> isAllowed.getAsBoolean()
                                 ? access.store()
                                         .delete(object.key(), access.loop())
-                                        .map(result -> StoreResult.of(outcomes.add(result)))
-                                : Promise.completed(StoreResult.failed(
-                                        StoreFailure.Kind.UNAVAILABLE,
-                                        "it is not certain that this cluster may still delete objects"))),
-                _ -> Steps.forEach(outcomes, Promise::completed));
+                                        .mapResult(result -> Result.of(outcomes.add(result)))
+                                : Task.failed(
+                                        Failure.Kind.UNAVAILABLE,
+                                        "it is not certain that this cluster may still delete objects"))
+                .then(_ -> Task.forEach(outcomes, Task::completed));
     }
 
     /// Like [#discard], for objects of partitions, but spares their [Inheritance].
-    public static Promise<StoreResult<StorageAnswer.Discarded>> discardLeftovers(
+    public static Task<StorageAnswer.Discarded> discardLeftovers(
             StoreAccess access, List<Listing.Entry> objects, boolean isDryRun) {
-        return StoreResult.then(
-                Inheritance.adopt(access, objects, isDryRun), others -> discard(access, others, isDryRun));
+        return Inheritance.adopt(access, objects, isDryRun).then(others -> discard(access, others, isDryRun));
     }
 
     /// Deletes objects for an operator, whatever is held, or only counts them.
-    public static Promise<StoreResult<StorageAnswer.Discarded>> discard(
+    public static Task<StorageAnswer.Discarded> discard(
             StoreAccess access, List<Listing.Entry> objects, boolean isDryRun) {
         var count = new StorageAnswer.Discarded(
                 0,
                 objects.size(),
                 objects.stream().mapToLong(Listing.Entry::sizeBytes).sum(),
                 0);
-        return (isDryRun ? Steps.done() : run(access, objects, access.check()::mayDelete))
-                .map(result -> result.map(_ -> count));
+        return (isDryRun ? Task.done() : run(access, objects, access.check()::mayDelete)).map(_ -> count);
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.tiering.write;
 
 import io.millrace.model.PartitionId;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
@@ -78,9 +78,9 @@ public final class Garbage {
     }
 
     /// A key that cannot be deleted goes to the end, so that it does not hold up the others.
-    private void onDeleted(String key, long timeMs, StoreResult<Boolean> result) {
+    private void onDeleted(String key, long timeMs, Result<Boolean> result) {
         deleting--;
-        if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
+        if (result instanceof Result.Failed<Boolean>(var failure)) {
             if (failures++ == 0)
                 LOG.warn(
                         "{} could not be deleted from the object store, and is tried again: {}",

@@ -6,15 +6,14 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.replica.Partition;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.Chunk;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.ManifestCodec;
@@ -65,11 +64,11 @@ public final class ManifestChange {
     /// Stores the batches of an object, which is not in the manifest before it is [appended][#append].
     ///
     /// @param body is asked for only if there are chunks
-    public Promise<StoreResult<RemoteObject>> writeObject(
+    public Task<RemoteObject> writeObject(
             OffsetRange offsets, RemoteObject.Times times, List<Chunk> chunks, Supplier<ObjectBody> body) {
         var object = new RemoteObject(ids.next(), offsets, times, false, chunks);
-        var stored = chunks.isEmpty() ? Steps.done() : write(object.id(), ObjectKeys.Kind.LOG, body.get());
-        return stored.map(result -> result.map(_ -> object));
+        var stored = chunks.isEmpty() ? Task.done() : write(object.id(), ObjectKeys.Kind.LOG, body.get());
+        return stored.map(_ -> object);
     }
 
     /// An entry for records that are corrupt on all replicas.
@@ -77,7 +76,7 @@ public final class ManifestChange {
         return new RemoteObject(ids.next(), offsets, times, true, List.of());
     }
 
-    private Promise<StoreResult<Boolean>> write(ObjectId id, ObjectKeys.Kind kind, ObjectBody body) {
+    private Task<Boolean> write(ObjectId id, ObjectKeys.Kind kind, ObjectBody body) {
         var key = ObjectKeys.of(partition, id, kind);
         written.add(key);
         return context.writer().write(key, body, this::isWorthWaiting);
@@ -97,21 +96,20 @@ public final class ManifestChange {
     }
 
     /// Adds the next object to the manifest.
-    public Promise<StoreResult<Boolean>> append(RemoteObject object) {
-        var ended = lastPage.size() < context.access().config().sizes().pageObjects() ? Steps.done() : endLastPage();
-        return ended.map(result -> result.map(_ -> lastPage.add(object)));
+    public Task<Boolean> append(RemoteObject object) {
+        var ended = lastPage.size() < context.access().config().sizes().pageObjects() ? Task.done() : endLastPage();
+        return ended.map(_ -> lastPage.add(object));
     }
 
     /// Adds pages of the current manifest, up to its last page, as they are. If the manifest is still empty, the
     /// first of them must be inline.
-    public Promise<StoreResult<Boolean>> keep(List<Page> kept) {
-        return Steps.forEach(
+    public Task<Boolean> keep(List<Page> kept) {
+        return Task.forEach(
                 kept,
-                page -> endLastPage()
-                        .map(result -> result.map(_ -> switch (page) {
-                            case Page.Inline inline -> lastPage.addAll(inline.objects());
-                            case Page.Stored stored -> pages.add(stored);
-                        })));
+                page -> endLastPage().map(_ -> switch (page) {
+                    case Page.Inline inline -> lastPage.addAll(inline.objects());
+                    case Page.Stored stored -> pages.add(stored);
+                }));
     }
 
     /// Takes the last object out of the manifest again.
@@ -140,54 +138,54 @@ public final class ManifestChange {
         if (!ids.mayBeInherited(list.id())) dropped.add(ObjectKeys.of(partition, list.id(), kind));
     }
 
-    private Promise<StoreResult<Boolean>> endLastPage() {
-        if (lastPage.isEmpty()) return Steps.done();
+    private Task<Boolean> endLastPage() {
+        if (lastPage.isEmpty()) return Task.done();
         var page = Page.Inline.of(lastPage);
         lastPage.clear();
-        if (pages.isEmpty()) return Promise.completed(StoreResult.of(pages.add(page)));
+        if (pages.isEmpty()) return Task.of(pages.add(page));
         return writeWhole(ObjectKeys.Kind.PAGE, ManifestCodec.encodePage(page.objects()))
-                .map(result -> result.map(ref -> pages.add(new Page.Stored(ref, page.totals()))));
+                .map(ref -> pages.add(new Page.Stored(ref, page.totals())));
     }
 
-    private Promise<StoreResult<ObjectRef>> writeWhole(ObjectKeys.Kind kind, byte[] bytes) {
+    private Task<ObjectRef> writeWhole(ObjectKeys.Kind kind, byte[] bytes) {
         var body = ObjectBody.of(bytes);
         var ref = new ObjectRef(ids.next(), bytes.length, body.crc32c());
-        return write(ref.id(), kind, body).map(result -> result.map(_ -> ref));
+        return write(ref.id(), kind, body).map(_ -> ref);
     }
 
     /// Writes the manifest, and has it replace that of `before`. Without objects, there is no manifest any more.
     ///
     /// @param leader supplies the partition, if it is open and the change is still wanted
     /// @return a failure if the commit was not sent, or if the leader epoch has ended
-    public Promise<StoreResult<Boolean>> commit(
-            RemoteLog before, Outcome outcome, Supplier<Optional<Partition>> leader) {
+    public Task<Boolean> commit(RemoteLog before, Outcome outcome, Supplier<Optional<Partition>> leader) {
         if (pages.isEmpty() && lastPage.isEmpty()) return send(before, outcome, null, leader);
         var all = new ArrayList<>(pages);
         if (!lastPage.isEmpty()) all.add(Page.Inline.of(lastPage));
         var totals = new Manifest(all).totals();
         var manifest = new Manifest(all, epochs.within(totals.offsets()));
-        return StoreResult.then(writeWhole(ObjectKeys.Kind.MANIFEST, ManifestCodec.encode(manifest)), ref -> {
-            context.manifests().keep(ref, manifest);
-            var summary = manifest.summary(ref, outcome.lastEpoch(), outcome.compaction());
-            return send(before, outcome, summary, leader);
-        });
+        return writeWhole(ObjectKeys.Kind.MANIFEST, ManifestCodec.encode(manifest))
+                .then(ref -> {
+                    context.manifests().keep(ref, manifest);
+                    var summary = manifest.summary(ref, outcome.lastEpoch(), outcome.compaction());
+                    return send(before, outcome, summary, leader);
+                });
     }
 
-    private Promise<StoreResult<Boolean>> send(
+    private Task<Boolean> send(
             RemoteLog before,
             Outcome outcome,
             @Nullable ManifestSummary summary,
             Supplier<Optional<Partition>> leader) {
         var open = leader.get();
-        if (open.isEmpty()) return Promise.completed(interrupted());
+        if (open.isEmpty()) return Task.completed(interrupted());
         isCommitSent = true;
         long start = Math.max(
                 outcome.startOffset(), summary == null ? 0 : summary.offsets().first());
         var replacement = new StoreCommand.Replacement(before.version(), summary);
-        return open.get().tiers().commit(ids.leaderEpoch(), start, replacement).map(isCommitted -> {
+        return open.get().tiers().commit(ids.leaderEpoch(), start, replacement).tryMap(isCommitted -> {
             if (!isCommitted) return interrupted();
             onCommitted(before.objects());
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
@@ -205,7 +203,7 @@ public final class ManifestChange {
     }
 
     /// The failure of a change whose partition has been closed, or has another leader or other settings.
-    public static <T> StoreResult<T> interrupted() {
-        return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, "the partition has changed meanwhile");
+    public static <T> Result<T> interrupted() {
+        return Result.failed(Failure.Kind.UNAVAILABLE, "the partition has changed meanwhile");
     }
 }

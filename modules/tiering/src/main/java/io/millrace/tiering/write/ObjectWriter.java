@@ -1,10 +1,10 @@
 package io.millrace.tiering.write;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.replica.ByteRateLimiter;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreFailure;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.TransferPace;
 import java.nio.ByteBuffer;
@@ -40,45 +40,44 @@ public final class ObjectWriter {
     ///
     /// @param body           not empty; it must stay readable until the promise completes
     /// @param isWorthWaiting whether to go on trying while the store is unavailable
-    public Promise<StoreResult<Boolean>> write(String key, ObjectBody body, BooleanSupplier isWorthWaiting) {
+    public Task<Boolean> write(String key, ObjectBody body, BooleanSupplier isWorthWaiting) {
         return access.after(rate.delayNs(
                         access.nowNs(),
                         body.sizeBytes(),
                         access.config().limits().uploadBytesPerSecond()))
-                .flatMap(_ -> attempt(key, new PacedBody(body, pace), isWorthWaiting, 1));
+                .then(_ -> attempt(key, new PacedBody(body, pace), isWorthWaiting, 1));
     }
 
-    private Promise<StoreResult<Boolean>> attempt(
-            String key, ObjectBody body, BooleanSupplier isWorthWaiting, int number) {
+    private Task<Boolean> attempt(String key, ObjectBody body, BooleanSupplier isWorthWaiting, int number) {
         if (!access.check().mayWrite())
-            return Promise.completed(StoreResult.failed(
-                    StoreFailure.Kind.REFUSED, access.check().status().problem()));
-        return StoreResult.then(access.store().put(key, body, access.loop()), _ -> readBack(key, body))
-                .flatMap(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+            return Task.failed(Failure.Kind.REFUSED, access.check().status().problem());
+        return access.store()
+                .put(key, body, access.loop())
+                .then(_ -> readBack(key, body))
+                .handle(result -> result instanceof Result.Failed<Boolean>(var failure)
                                 && number < maxAttempts(failure, isWorthWaiting)
                         ? access.after(access.backoffNs(number))
-                                .flatMap(_ -> attempt(key, body, isWorthWaiting, number + 1))
-                        : Promise.completed(result));
+                                .then(_ -> attempt(key, body, isWorthWaiting, number + 1))
+                        : Task.completed(result));
     }
 
-    private static int maxAttempts(StoreFailure failure, BooleanSupplier isWorthWaiting) {
-        if (failure.kind() == StoreFailure.Kind.REFUSED) return 1;
+    private static int maxAttempts(Failure failure, BooleanSupplier isWorthWaiting) {
+        if (failure.kind() == Failure.Kind.REFUSED) return 1;
         return !failure.isOfObject() && isWorthWaiting.getAsBoolean() ? MAX_ATTEMPTS_DURING_OUTAGE : MAX_ATTEMPTS;
     }
 
-    private Promise<StoreResult<Boolean>> readBack(String key, ObjectBody body) {
+    private Task<Boolean> readBack(String key, ObjectBody body) {
         int length = (int) Math.min(READ_BACK_BYTES, body.sizeBytes());
         long position = body.sizeBytes() - length;
-        return StoreResult.then(
-                access.store().get(key, position, length, access.loop()),
-                stored -> access.<Boolean>onFileThread(() -> {
+        return access.store()
+                .get(key, position, length, access.loop())
+                .then(stored -> access.<Boolean>onFileThread(() -> {
                     var expected = ByteBuffer.allocate(length);
                     body.read(expected, position);
                     return stored.equals(expected.flip())
-                            ? StoreResult.of(true)
-                            : StoreResult.failed(
-                                    StoreFailure.Kind.INVALID,
-                                    "the store returns other bytes than were written to " + key);
+                            ? Result.of(true)
+                            : Result.failed(
+                                    Failure.Kind.INVALID, "the store returns other bytes than were written to " + key);
                 }));
     }
 }

@@ -1,8 +1,7 @@
 package io.millrace.tiering.write;
 
-import io.millrace.model.Promise;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
+import io.millrace.model.Task;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
@@ -35,12 +34,12 @@ public final class Retirements {
     /// The items whose wait is over.
     ///
     /// @param retired all that is unneeded below `prefix`
-    public static <T> Promise<StoreResult<List<T>>> expired(
+    public static <T> Task<List<T>> expired(
             StoreAccess access, String prefix, List<T> retired, ToLongFunction<T> idOf) {
         long historyMs = access.config().history().toMillis();
-        if (historyMs == 0) return Promise.completed(StoreResult.of(retired));
+        if (historyMs == 0) return Task.of(retired);
         var note = access.note(prefix, "retired");
-        return StoreResult.then(Steps.find(note::read), read -> {
+        return ConfirmedRead.find(note::read).then(read -> {
             var before = read.orElse(new long[0]);
             var sinceMs = new HashMap<Long, Long>();
             for (int i = 0; i + 1 < before.length; i += 2) sinceMs.put(before[i], before[i + 1]);
@@ -52,8 +51,7 @@ public final class Retirements {
             var expired = retired.stream()
                     .filter(item -> nowMs - sinceMs.getOrDefault(idOf.applyAsLong(item), nowMs) >= historyMs)
                     .toList();
-            return (Arrays.equals(before, after) ? Steps.done() : note.write(after))
-                    .map(result -> result.map(_ -> expired));
+            return (Arrays.equals(before, after) ? Task.done() : note.write(after)).map(_ -> expired);
         });
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.tiering.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.image.MetadataRecord;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
@@ -47,8 +47,10 @@ class BackupRetentionTest {
         for (int i = 0; i < minutes; i++) {
             minute++;
             var key = new BackupKey("ours", minute * MINUTE_MS, minute, minute, 1);
-            backups.removeAll(((StoreResult.Success<List<BackupKey>>)
-                            retention.obsolete(backups, key, cluster.image()).value())
+            backups.removeAll(((Result.Success<List<BackupKey>>) retention
+                            .obsolete(backups, key, cluster.image())
+                            .result()
+                            .value())
                     .value());
             backups.add(key);
         }
@@ -105,9 +107,10 @@ class BackupRetentionTest {
     void theNewestOfManyThousandBackupsIsFound() {
         for (int i = 1; i <= 10_001; i++) store.objects.put(new BackupKey("ours", i, i, i, 1).toString(), new byte[0]);
         assertEquals(
-                StoreResult.of(10_001L),
+                Result.of(10_001L),
                 store.backups()
                         .contents()
+                        .result()
                         .value()
                         .map(contents -> contents.candidates().getFirst().index()));
     }

@@ -16,9 +16,9 @@ import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Result;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.LogRecord;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -196,7 +196,7 @@ class BackupTest {
         var log = new SchemaLog(cluster, FileThread.CALLER);
 
         for (int repetition = 0; repetition < 2; repetition++)
-            assertEquals(StoreResult.of(true), log.write(wanted).value());
+            assertEquals(Result.of(true), log.write(wanted).result().value());
 
         assertEquals(
                 List.of(schema("gone", null), large, schema("changed", "2")),

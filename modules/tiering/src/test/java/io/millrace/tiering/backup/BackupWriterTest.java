@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.StoreClock;
-import io.millrace.store.StoreResult;
+import io.millrace.model.Result;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
@@ -53,9 +53,9 @@ class BackupWriterTest {
                 1);
     }
 
-    private StoreResult<StoreClock> backUp(BackupWriter with) {
+    private Result<StoreClock> backUp(BackupWriter with) {
         cluster.setClock(++nowMs);
-        return with.backUp(1_000 + nowMs).value();
+        return with.backUp(1_000 + nowMs).result().value();
     }
 
     private StoredBackups.Search search() {
@@ -64,8 +64,8 @@ class BackupWriterTest {
                         .flatMap(key -> BackupKey.parse(key).stream())
                         .toList(),
                 "ours");
-        return ((StoreResult.Success<StoredBackups.Search>)
-                        store.backups().readNewest(candidates).value())
+        return ((Result.Success<StoredBackups.Search>)
+                        store.backups().readNewest(candidates).result().value())
                 .value();
     }
 
@@ -78,7 +78,7 @@ class BackupWriterTest {
         cluster.offsets.putAll(Map.of("billing", 5L, "share-workers", 3L));
         cluster.schemaLog.addAll(List.of(schema("a", "1"), schema("b", "2"), schema("a", null)));
 
-        assertEquals(StoreResult.of(new StoreClock(0, 1, 1_001)), backUp(writer));
+        assertEquals(Result.of(new StoreClock(0, 1, 1_001)), backUp(writer));
 
         assertEquals(cluster.image().hash(), newest().image().hash());
         assertEquals(cluster.topicDefaults(), newest().topicDefaults());
@@ -126,7 +126,7 @@ class BackupWriterTest {
         store.failsReads = true;
         store.onPut = _ -> fail("it would lack what cannot be collected");
 
-        assertInstanceOf(StoreResult.Failed.class, backUp(writerOf(cluster)));
+        assertInstanceOf(Result.Failed.class, backUp(writerOf(cluster)));
     }
 
     @Test
@@ -148,7 +148,7 @@ class BackupWriterTest {
         var good = Set.copyOf(store.objects.keySet());
         store.onPut = bytes -> Arrays.copyOf(bytes, bytes.length - 1);
 
-        for (int i = 0; i < 10; i++) assertInstanceOf(StoreResult.Failed.class, backUp(writer));
+        for (int i = 0; i < 10; i++) assertInstanceOf(Result.Failed.class, backUp(writer));
 
         assertEquals(good, store.objects.keySet());
     }
@@ -169,7 +169,7 @@ class BackupWriterTest {
         backUp(writer);
         nowMs = 50;
 
-        assertEquals(StoreResult.of(StoreClock.NONE), backUp(writerOf(cluster)));
+        assertEquals(Result.of(StoreClock.NONE), backUp(writerOf(cluster)));
         assertFalse(holds.isCurrent());
         assertEquals(1, store.objects.size());
     }
@@ -180,7 +180,7 @@ class BackupWriterTest {
         var before = Set.copyOf(store.objects.keySet());
         isOwner = false;
 
-        assertInstanceOf(StoreResult.Failed.class, backUp(writer));
+        assertInstanceOf(Result.Failed.class, backUp(writer));
         assertEquals(before, store.objects.keySet());
     }
 

@@ -15,10 +15,11 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.cut.CutCodec;
@@ -147,9 +148,9 @@ final class ModelCluster implements ClusterClient {
         return decoded;
     }
 
-    static <T> T valueOf(Promise<StoreResult<T>> result) {
-        if (result.value() instanceof StoreResult.Success<T>(var value)) return value;
-        throw new AssertionError(result.value());
+    static <T> T valueOf(Task<T> result) {
+        if (result.result().value() instanceof Result.Success<T>(var value)) return value;
+        throw new AssertionError(result.result().value());
     }
 
     @Override

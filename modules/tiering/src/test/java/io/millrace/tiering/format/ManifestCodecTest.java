@@ -8,8 +8,8 @@ import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Result;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -50,8 +50,8 @@ class ManifestCodecTest {
         var page = HexFormat.of().parseHex(PAGE_BYTES);
         assertEquals(MANIFEST_BYTES, HexFormat.of().formatHex(ManifestCodec.encode(MANIFEST)));
         assertEquals(PAGE_BYTES, HexFormat.of().formatHex(ManifestCodec.encodePage(MIDDLE)));
-        assertEquals(StoreResult.of(MANIFEST), ManifestCodec.decode(ByteBuffer.wrap(manifest), ref(manifest)));
-        assertEquals(StoreResult.of(MIDDLE), ManifestCodec.decodePage(ByteBuffer.wrap(page), ref(page)));
+        assertEquals(Result.of(MANIFEST), ManifestCodec.decode(ByteBuffer.wrap(manifest), ref(manifest)));
+        assertEquals(Result.of(MIDDLE), ManifestCodec.decodePage(ByteBuffer.wrap(page), ref(page)));
     }
 
     @Test
@@ -62,7 +62,7 @@ class ManifestCodecTest {
         assertEquals(
                 "010232" + MANIFEST_BYTES.substring(6) + "0202000818",
                 HexFormat.of().formatHex(bytes));
-        assertEquals(StoreResult.of(manifest), ManifestCodec.decode(ByteBuffer.wrap(bytes), ref(bytes)));
+        assertEquals(Result.of(manifest), ManifestCodec.decode(ByteBuffer.wrap(bytes), ref(bytes)));
     }
 
     @Test
@@ -72,7 +72,7 @@ class ManifestCodecTest {
             var changed = bytes.clone();
             changed[at] ^= 2;
             assertInstanceOf(
-                    StoreResult.Failed.class, ManifestCodec.decode(ByteBuffer.wrap(changed), ref(bytes)), "byte " + at);
+                    Result.Failed.class, ManifestCodec.decode(ByteBuffer.wrap(changed), ref(bytes)), "byte " + at);
         }
     }
 

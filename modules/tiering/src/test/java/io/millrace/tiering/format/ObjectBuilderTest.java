@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.millrace.disk.LocalDisk;
 import io.millrace.disk.PinnedFile;
 import io.millrace.log.index.AbortedTransaction;
+import io.millrace.model.Result;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.TieringConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,7 +80,7 @@ class ObjectBuilderTest {
         var content = assertInstanceOf(
                 ChunkContent.class,
                 assertInstanceOf(
-                                StoreResult.Success.class,
+                                Result.Success.class,
                                 ChunkContent.verify(ByteBuffer.wrap(read(body, 0, chunk.sizeBytes())), chunk))
                         .value());
         body.release();
@@ -104,8 +104,7 @@ class ObjectBuilderTest {
         for (int at = 0; at < chunk.sizeBytes(); at++) {
             var changed = read(body, 0, chunk.sizeBytes());
             changed[at] ^= 1;
-            assertInstanceOf(
-                    StoreResult.Failed.class, ChunkContent.verify(ByteBuffer.wrap(changed), chunk), "byte " + at);
+            assertInstanceOf(Result.Failed.class, ChunkContent.verify(ByteBuffer.wrap(changed), chunk), "byte " + at);
         }
         body.release();
     }

@@ -3,10 +3,10 @@ package io.millrace.sim.cluster;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Result;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.store.SimBucket;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.ObjectKeys.Kind;
 import io.millrace.tiering.format.ChunkContent;
@@ -110,10 +110,10 @@ public final class StoredLog {
         return ByteBuffer.wrap(bytes);
     }
 
-    private <T> T valueOf(StoreResult<T> result) {
+    private <T> T valueOf(Result<T> result) {
         return switch (result) {
-            case StoreResult.Success<T>(var value) -> value;
-            case StoreResult.Failed<T>(var failure) -> throw violation("cannot be read: " + failure.message());
+            case Result.Success<T>(var value) -> value;
+            case Result.Failed<T>(var failure) -> throw violation("cannot be read: " + failure.message());
         };
     }
 

@@ -2,6 +2,7 @@ package io.millrace.sim.cluster;
 
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.host.SimulationContext;
@@ -11,7 +12,6 @@ import io.millrace.sim.workload.LossyTopicWorkload;
 import io.millrace.sim.workload.TieredWorkloads;
 import io.millrace.sim.workload.Workload;
 import io.millrace.sim.workload.WorkloadContext;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,19 +83,17 @@ final class TieringRun {
     }
 
     /// Sends the query to every event loop of the running nodes.
-    static List<Promise<List<StoreResult<StorageAnswer.Discarded>>>> discard(
+    static List<Promise<List<Result<StorageAnswer.Discarded>>>> discard(
             List<ClusterNode> nodes, StorageQuery.Discard query) {
-        var results = new ArrayList<Promise<List<StoreResult<StorageAnswer.Discarded>>>>();
+        var results = new ArrayList<Promise<List<Result<StorageAnswer.Discarded>>>>();
         for (var node : nodes) {
             var process = node.runningProcess();
             var broker = process == null ? null : process.brokerRuntime();
             if (broker == null) continue;
             var tiering = Objects.requireNonNull(broker.tiering());
             for (var shard : broker.shards().all()) {
-                var result = new Promise<List<StoreResult<StorageAnswer.Discarded>>>();
-                shard.loop()
-                        .execute(() ->
-                                Promise.allOf(tiering.of(shard).discard(query)).thenAccept(result::complete));
+                var result = new Promise<List<Result<StorageAnswer.Discarded>>>();
+                shard.loop().execute(() -> tiering.of(shard).discard(query).thenAccept(result::complete));
                 results.add(result);
             }
         }

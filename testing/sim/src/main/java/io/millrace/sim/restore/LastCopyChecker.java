@@ -4,13 +4,13 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Result;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.cluster.CompactedBatches;
 import io.millrace.sim.cluster.StoredLog;
 import io.millrace.sim.store.SimBucket;
 import io.millrace.sim.store.StoreRequest;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.format.ManifestCodec;
 import io.millrace.tiering.format.Page;
@@ -82,12 +82,12 @@ final class LastCopyChecker implements SimBucket.Observer {
             PartitionId partition,
             ObjectRef ref,
             ObjectKeys.Kind kind,
-            BiFunction<ByteBuffer, ObjectRef, StoreResult<T>> decoder) {
+            BiFunction<ByteBuffer, ObjectRef, Result<T>> decoder) {
         var key = ObjectKeys.of(partition, ref.id(), kind);
         var bytes = bucket.peek(key);
         return bytes != null
                         && committed.add(key)
-                        && decoder.apply(ByteBuffer.wrap(bytes), ref) instanceof StoreResult.Success<T>(var value)
+                        && decoder.apply(ByteBuffer.wrap(bytes), ref) instanceof Result.Success<T>(var value)
                 ? Optional.of(value)
                 : Optional.empty();
     }

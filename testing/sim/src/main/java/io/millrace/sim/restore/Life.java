@@ -7,6 +7,7 @@ import io.millrace.metadata.image.RemoteLogs;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.net.Loop;
@@ -19,7 +20,6 @@ import io.millrace.sim.client.Timeline;
 import io.millrace.sim.cluster.Site;
 import io.millrace.sim.host.HostLoop;
 import io.millrace.sim.host.SimulationContext;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.Backup;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +86,7 @@ final class Life {
         var backups = site.tiering(1).backups();
         await(
                 "the restore is complete",
-                () -> call(backups.loop(), () -> backups.restoreState(backup)) instanceof StoreResult.Success<?>);
+                () -> call(backups.loop(), () -> backups.restoreState(backup).result()) instanceof Result.Success<?>);
         takeOver.run();
         await(
                 "the controller knows that",

@@ -1,14 +1,14 @@
 package io.millrace.sim.restore;
 
 import io.millrace.metadata.controller.RestoredMetadata;
-import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.cluster.SiteSnapshot;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.store.SimBucket;
 import io.millrace.sim.store.SimObjectStore;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.FileThread;
 import io.millrace.tiering.backup.StoredBackups;
@@ -82,10 +82,10 @@ final class SimRestore {
         }
     }
 
-    private <T> T require(Supplier<Promise<StoreResult<T>>> request) {
-        return switch (life.call(loop, request)) {
-            case StoreResult.Success<T>(var value) -> value;
-            case StoreResult.Failed<T>(var failure) ->
+    private <T> T require(Supplier<Task<T>> request) {
+        return switch (life.call(loop, () -> request.get().result())) {
+            case Result.Success<T>(var value) -> value;
+            case Result.Failed<T>(var failure) ->
                 throw new InvariantViolation("O11", "the restore fails: " + failure.message());
         };
     }

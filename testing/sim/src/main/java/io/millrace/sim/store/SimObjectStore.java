@@ -1,14 +1,15 @@
 package io.millrace.sim.store;
 
+import io.millrace.model.Failure.Kind;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.sim.SimCrash;
 import io.millrace.sim.host.HostProcess;
 import io.millrace.sim.store.StoreRequest.Method;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.store.StoreFailure.Kind;
-import io.millrace.store.StoreResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ public final class SimObjectStore implements ObjectStore {
 
     /// The body is read while the request travels, or after its timeout, and not when it is sent.
     @Override
-    public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
+    public Task<Boolean> put(String key, ObjectBody body, Executor loop) {
         var request = request(Method.PUT, key);
         var fault = bucket.faultOf(request);
         int arrivalMs = arrivalMs(fault);
@@ -92,7 +93,7 @@ public final class SimObjectStore implements ObjectStore {
     private final class Upload {
 
         private final ObjectBody body;
-        private StoreResult<byte[]> bytes = StoreResult.failed(Kind.UNAVAILABLE, "the sender has died");
+        private Result<byte[]> bytes = Result.failed(Kind.UNAVAILABLE, "the sender has died");
 
         Upload(ObjectBody body) {
             this.body = body;
@@ -109,21 +110,21 @@ public final class SimObjectStore implements ObjectStore {
             }
         }
 
-        private StoreResult<byte[]> readVerified() {
+        private Result<byte[]> readVerified() {
             var read = new byte[Math.toIntExact(body.sizeBytes())];
             try {
                 body.read(ByteBuffer.wrap(read), 0);
             } catch (IOException e) {
-                return StoreResult.failed(Kind.UNAVAILABLE, "the body cannot be read: " + e.getMessage());
+                return Result.failed(Kind.UNAVAILABLE, "the body cannot be read: " + e.getMessage());
             }
             return ObjectBody.of(read).crc32c() == body.crc32c()
-                    ? StoreResult.of(read)
-                    : StoreResult.failed(Kind.INVALID, "the body has a wrong checksum");
+                    ? Result.of(read)
+                    : Result.failed(Kind.INVALID, "the body has a wrong checksum");
         }
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
+    public Task<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
         int lengthBytes = target.capacity();
         if (lengthBytes < 1 || positionBytes < 0)
             throw new IllegalArgumentException("%d bytes at %d of %s".formatted(lengthBytes, positionBytes, key));
@@ -133,32 +134,31 @@ public final class SimObjectStore implements ObjectStore {
                 key,
                 loop,
                 object -> positionBytes + lengthBytes > object.length
-                        ? StoreResult.failed(Kind.INVALID, key + " ends before the range")
-                        : StoreResult.of(
+                        ? Result.failed(Kind.INVALID, key + " ends before the range")
+                        : Result.of(
                                 Arrays.copyOfRange(object, (int) positionBytes, (int) positionBytes + lengthBytes)));
         promise.thenAccept(_ -> downloads.remove(range));
-        return promise.map(result -> result.map(bytes -> target.put(bytes).flip()));
+        return promise.map(bytes -> target.put(bytes).flip());
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop) {
+    public Task<ByteBuffer> getAll(String key, int maxBytes, Executor loop) {
         return read(
                 key,
                 loop,
                 object -> object.length > maxBytes
-                        ? StoreResult.failed(Kind.INVALID, key + " is too large")
-                        : StoreResult.of(object.clone()));
+                        ? Result.failed(Kind.INVALID, key + " is too large")
+                        : Result.of(object.clone()));
     }
 
     /// @param copy copies what the response has of the object
-    private Promise<StoreResult<ByteBuffer>> read(
-            String key, Executor loop, Function<byte[], StoreResult<byte[]>> copy) {
+    private Task<ByteBuffer> read(String key, Executor loop, Function<byte[], Result<byte[]>> copy) {
         var request = request(Method.GET, key);
         var fault = bucket.faultOf(request);
         return send(request, fault, arrivalMs(fault), loop, () -> {
             var object = bucket.peek(key);
             if (object == null || fault == StoreFault.HIDDEN)
-                return StoreResult.failed(Kind.NOT_FOUND, "there is no " + key);
+                return Result.failed(Kind.NOT_FOUND, "there is no " + key);
             return copy.apply(object).map(bytes -> {
                 if (fault == StoreFault.CORRUPTED && bytes.length > 0)
                     bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
@@ -168,7 +168,7 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop) {
+    public Task<Listing> list(String prefix, String after, Executor loop) {
         return list(
                 prefix,
                 after,
@@ -177,7 +177,7 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop) {
+    public Task<Listing> listFolders(String prefix, String after, Executor loop) {
         return list(prefix, after, loop, key -> {
             int slash = key.indexOf('/', prefix.length());
             return slash < 0 ? Stream.empty() : Stream.of(new Listing.Entry(key.substring(0, slash + 1), 0));
@@ -185,7 +185,7 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     /// Half of the pages are short, whether or not the store has faults.
-    private Promise<StoreResult<Listing>> list(
+    private Task<Listing> list(
             String prefix, String after, Executor loop, Function<String, Stream<Listing.Entry>> entryOf) {
         var request = request(Method.LIST, prefix);
         var fault = bucket.faultOf(request);
@@ -197,18 +197,17 @@ public final class SimObjectStore implements ObjectStore {
                     .filter(_ -> fault != StoreFault.HIDDEN || random.nextBoolean())
                     .toList();
             int size = random.nextBoolean() ? 1 + random.nextInt(SHORT_PAGE_ENTRIES) : MAX_LISTED;
-            return StoreResult.of(
-                    new Listing(entries.subList(0, Math.min(size, entries.size())), entries.size() >= size));
+            return Result.of(new Listing(entries.subList(0, Math.min(size, entries.size())), entries.size() >= size));
         });
     }
 
     @Override
-    public Promise<StoreResult<Boolean>> delete(String key, Executor loop) {
+    public Task<Boolean> delete(String key, Executor loop) {
         var request = request(Method.DELETE, key);
         var fault = bucket.faultOf(request);
         return send(request, fault, arrivalMs(fault), loop, () -> {
             if (fault != StoreFault.IGNORED) bucket.delete(request);
-            return StoreResult.of(true);
+            return Result.of(true);
         });
     }
 
@@ -226,17 +225,16 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     /// @param effect what the store does when the request arrives, and its response
-    private <T> Promise<StoreResult<T>> send(
-            StoreRequest request, StoreFault fault, int arrivalMs, Executor loop, Supplier<StoreResult<T>> effect) {
+    private <T> Task<T> send(
+            StoreRequest request, StoreFault fault, int arrivalMs, Executor loop, Supplier<Result<T>> effect) {
         if (fault != StoreFault.NONE) process.host().simulation().trace(() -> request + ": " + fault);
-        var promise = new Promise<StoreResult<T>>();
-        Consumer<StoreResult<T>> respond = result -> complete(promise, result, loop);
+        var promise = new Task<T>();
+        Consumer<Result<T>> respond = result -> complete(promise.result(), result, loop);
         switch (fault) {
-            case THROTTLED ->
-                schedule(arrivalMs, () -> respond.accept(StoreResult.failed(Kind.UNAVAILABLE, "slow down")));
-            case DENIED -> schedule(arrivalMs, () -> respond.accept(StoreResult.failed(Kind.REFUSED, "access denied")));
+            case THROTTLED -> schedule(arrivalMs, () -> respond.accept(Result.failed(Kind.UNAVAILABLE, "slow down")));
+            case DENIED -> schedule(arrivalMs, () -> respond.accept(Result.failed(Kind.REFUSED, "access denied")));
             case DROPPED, LATE, STALLED -> {
-                schedule(TIMEOUT_MS, () -> respond.accept(StoreResult.failed(Kind.UNAVAILABLE, "timed out")));
+                schedule(TIMEOUT_MS, () -> respond.accept(Result.failed(Kind.UNAVAILABLE, "timed out")));
                 if (fault != StoreFault.DROPPED) applyLate(arrivalMs, effect);
             }
             default ->
@@ -246,7 +244,7 @@ public final class SimObjectStore implements ObjectStore {
                             random.nextInt(MAX_ONE_WAY_MS),
                             () -> respond.accept(
                                     fault == StoreFault.CUT
-                                            ? StoreResult.failed(Kind.UNAVAILABLE, "connection reset")
+                                            ? Result.failed(Kind.UNAVAILABLE, "connection reset")
                                             : result));
                 });
         }

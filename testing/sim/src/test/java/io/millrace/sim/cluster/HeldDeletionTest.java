@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.model.Result;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.store.StoreFault;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
@@ -77,8 +77,8 @@ class HeldDeletionTest {
         cluster.await(
                 "there is a hold", () -> !cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
 
-        assertInstanceOf(StoreResult.Failed.class, discard(cluster, false));
-        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 3)), discard(cluster, true));
+        assertInstanceOf(Result.Failed.class, discard(cluster, false));
+        assertEquals(Result.of(new StorageAnswer.Discarded(1, 0, 0, 3)), discard(cluster, true));
         cluster.await(
                 "the hold has ended",
                 () -> cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
@@ -105,7 +105,7 @@ class HeldDeletionTest {
         cluster.objects().forEach(cluster.bucket::lose);
         olderBucket.forEach(cluster.bucket::receive);
 
-        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
+        assertEquals(Result.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
         cluster.set("orders", "remote.log.copy.disable", "false");
         cluster.set("orders", "local.retention.ms", "0");
         cluster.awaitCold("orders");
@@ -126,12 +126,12 @@ class HeldDeletionTest {
         cluster.objects().forEach(cluster.bucket::lose);
         olderBucket.forEach(cluster.bucket::receive);
 
-        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
+        assertEquals(Result.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
         cluster.runFor(3_000);
         assertEquals(List.of(1L, 2L), cluster.client.readAll("orders", 0));
     }
 
-    private static StoreResult<StorageAnswer.Discarded> discard(TieredCluster cluster, boolean includesMissing) {
+    private static Result<StorageAnswer.Discarded> discard(TieredCluster cluster, boolean includesMissing) {
         var query = new StorageQuery.Discard("orders", false, includesMissing);
         return cluster.client
                 .await(TieringRun.discard(List.of(cluster.nodes.node(2)), query).getFirst())

@@ -37,7 +37,7 @@ class StoreOwnerTest {
                         ObjectKeys.OWNER,
                         ObjectBody.of("other\n".getBytes(UTF_8)),
                         process.loops().getFirst());
-        cluster.client.await(restored);
+        cluster.client.await(restored.result());
 
         var reads = requestsOf(GET, ObjectKeys.OWNER);
         cluster.fail(reads, StoreFault.HIDDEN);
@@ -101,7 +101,8 @@ class StoreOwnerTest {
                 .put(
                         "generations/sim",
                         ObjectBody.of("1\n".getBytes(UTF_8)),
-                        process.loops().getFirst()));
+                        process.loops().getFirst())
+                .result());
         cluster.runFor(1_000);
         cluster.requests.clear();
 

@@ -8,15 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.Promise;
+import io.millrace.model.Failure.Kind;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.HostProcess;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreFailure.Kind;
-import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,14 +40,14 @@ class SimObjectStoreTest {
     @Test
     void aRangeIsReadExactlyOrNotAtAll() {
         put("a", StoreFault.NONE);
-        assertEquals(StoreResult.of(ByteBuffer.wrap(BYTES, 5, 7)), await(store.get("a", 5, 7, loop)));
+        assertEquals(Result.of(ByteBuffer.wrap(BYTES, 5, 7)), await(store.get("a", 5, 7, loop)));
         assertEquals(Kind.INVALID, failure(store.get("a", 5, 8, loop)));
         assertEquals(Kind.NOT_FOUND, failure(store.get("b", 0, 1, loop)));
     }
 
     @Test
     void aLatePutTakesEffectAfterItsTimeoutAndTheDeathOfItsSender() {
-        assertInstanceOf(StoreResult.Failed.class, put("late", StoreFault.LATE));
+        assertInstanceOf(Result.Failed.class, put("late", StoreFault.LATE));
         assertNull(bucket.peek("late"));
         host.kill();
         while (bucket.hasLateRequests()) simulation.eventQueue().step();
@@ -56,11 +56,11 @@ class SimObjectStoreTest {
 
     @Test
     void acknowledgementsAndFailuresMayBothBeFalse() {
-        assertEquals(StoreResult.of(true), put("ignored", StoreFault.IGNORED));
+        assertEquals(Result.of(true), put("ignored", StoreFault.IGNORED));
         assertNull(bucket.peek("ignored"));
-        assertEquals(StoreResult.of(true), put("truncated", StoreFault.TRUNCATED));
+        assertEquals(Result.of(true), put("truncated", StoreFault.TRUNCATED));
         assertTrue(Objects.requireNonNull(bucket.peek("truncated")).length < BYTES.length);
-        assertNotEquals(StoreResult.of(true), put("cut", StoreFault.CUT));
+        assertNotEquals(Result.of(true), put("cut", StoreFault.CUT));
         assertArrayEquals(BYTES, bucket.peek("cut"));
     }
 
@@ -70,7 +70,7 @@ class SimObjectStoreTest {
         bucket.setFaults(_ -> StoreFault.HIDDEN);
         assertEquals(Kind.NOT_FOUND, failure(store.getAll("a", 100, loop)));
         bucket.setFaults(_ -> StoreFault.CORRUPTED);
-        assertEquals(StoreResult.of(false), await(store.getAll("a", 100, loop)).map(ByteBuffer.wrap(BYTES)::equals));
+        assertEquals(Result.of(false), await(store.getAll("a", 100, loop)).map(ByteBuffer.wrap(BYTES)::equals));
         assertArrayEquals(BYTES, bucket.peek("a"));
     }
 
@@ -83,7 +83,7 @@ class SimObjectStoreTest {
             var found = new ArrayList<String>();
             for (boolean hasMore = true; hasMore; pages++) {
                 var result = await(store.listFolders("t/", found.isEmpty() ? "" : found.getLast(), loop));
-                var page = ((StoreResult.Success<Listing>) result).value();
+                var page = ((Result.Success<Listing>) result).value();
                 page.entries().forEach(entry -> found.add(entry.key()));
                 hasMore = page.hasMore();
             }
@@ -92,16 +92,17 @@ class SimObjectStoreTest {
         assertTrue(pages > 10, "some pages are short");
     }
 
-    private StoreResult<Boolean> put(String key, StoreFault fault) {
+    private Result<Boolean> put(String key, StoreFault fault) {
         bucket.setFaults(_ -> fault);
         return await(store.put(key, ObjectBody.of(BYTES), loop));
     }
 
-    private <T> Kind failure(Promise<StoreResult<T>> request) {
-        return ((StoreResult.Failed<T>) await(request)).failure().kind();
+    private <T> Kind failure(Task<T> request) {
+        return ((Result.Failed<T>) await(request)).failure().kind();
     }
 
-    private <T> T await(Promise<T> promise) {
+    private <T> Result<T> await(Task<T> task) {
+        var promise = task.result();
         while (!promise.isDone()) assertTrue(simulation.eventQueue().step());
         return promise.value();
     }
