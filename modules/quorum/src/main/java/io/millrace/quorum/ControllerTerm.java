@@ -33,6 +33,7 @@ final class ControllerTerm {
     private final ArrayDeque<PendingResponse> pendingResponses = new ArrayDeque<>();
     private final ArrayDeque<Undecided> undecided = new ArrayDeque<>();
     private boolean isDeciding;
+    private boolean isFirstEntryAlone;
     private ClusterImage uncommittedImage;
     private EntryId lastEntry;
     private long nextSequence;
@@ -72,6 +73,17 @@ final class ControllerTerm {
     /// In their order. A command stays here while it is being decided.
     Deque<Undecided> undecided() {
         return undecided;
+    }
+
+    /// Adds a command whose entry has to be committed before another entry is proposed.
+    void beginWith(Undecided first) {
+        undecided.addFirst(first);
+        isFirstEntryAlone = true;
+    }
+
+    /// See [#beginWith].
+    boolean awaitsFirstEntry() {
+        return isFirstEntryAlone && committedSequence < firstSequence && !isIdle();
     }
 
     /// Whether the next entry is being computed. No other may be proposed meanwhile.

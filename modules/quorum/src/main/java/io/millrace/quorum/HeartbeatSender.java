@@ -124,6 +124,10 @@ final class HeartbeatSender {
         isReady = false;
     }
 
+    boolean isRegistered() {
+        return registration != null;
+    }
+
     boolean isReady() {
         return isReady;
     }

@@ -6,7 +6,10 @@ import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.ControllerResult;
 import io.millrace.metadata.controller.SkippedEpochs;
+import io.millrace.metadata.history.Forks;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.model.Clock;
@@ -62,6 +65,9 @@ final class LocalController {
     private EntryId lastCommittedEntry = EntryId.NONE;
     private @Nullable ControllerTerm currentTerm;
     private long uncommittedBytes;
+
+    /// Whether the current term may be the first after a full outage.
+    private boolean isAfterOutage;
 
     /// @param imageListener notified of every committed image, before the responses that depend on it are sent
     LocalController(
@@ -122,7 +128,7 @@ final class LocalController {
     private void decideNext() {
         var term = currentTerm;
         if (term == null || term.isDeciding() || term.undecided().isEmpty()) return;
-        if (uncommittedBytes >= MAX_UNCOMMITTED_BYTES) return;
+        if (uncommittedBytes >= MAX_UNCOMMITTED_BYTES || term.awaitsFirstEntry()) return;
         var rule = term.undecided().element().rule();
         var image = term.uncommittedImage();
         var id = new EntryId(term.number(), term.nextSequence());
@@ -192,7 +198,7 @@ final class LocalController {
                 why,
                 committedImage.index());
         currentTerm = new ControllerTerm(term.number(), committedImage, lastCommittedEntry, term.nextSequence());
-        skipEpochs(currentTerm);
+        fork(currentTerm);
         term.failPending(notController());
     }
 
@@ -214,19 +220,36 @@ final class LocalController {
                 .filter(term::isPending)
                 .findFirst()
                 .ifPresent(id -> onProposalLost(term, "entry " + id + " was based on an entry that was not applied"));
+        decideNext();
     }
 
     /// The Raft log of this node has become the leader.
-    void startTerm(long term) {
+    ///
+    /// @param isAfterOutage false if this process has registered with an earlier controller, whose log it continues
+    void startTerm(long term, boolean isAfterOutage) {
         endTerm();
+        this.isAfterOutage = isAfterOutage;
         LOG.info("became the controller in term {} at index {}", term, committedImage.index());
         currentTerm = new ControllerTerm(term, committedImage, lastCommittedEntry, 1);
-        skipEpochs(currentTerm);
+        fork(currentTerm);
     }
 
-    /// Comes before every other entry of the first term after [SkippedTerms].
+    /// Invariant: after a full outage, the log has nothing between the metadata from the disks and its [Fork].
+    private void fork(ControllerTerm term) {
+        boolean isPartial = SkippedTerms.areBetween(lastCommittedEntry.term(), term.number());
+        if (!History.isRecorded(committedImage)) {
+            if (isPartial) skipEpochs(term);
+        } else if (isPartial || (isAfterOutage && lastCommittedEntry.term() != term.number())) {
+            var cause = isPartial ? Fork.Cause.PARTIAL_START : Fork.Cause.RESTART;
+            long nowMs = clock.wallMs();
+            long random = nowMs ^ Long.reverse(clock.monotonicNs());
+            term.beginWith(new Undecided(
+                    "a fork", image -> ControllerResult.done(Forks.afterOutage(image, cause, random, nowMs)), _ -> {}));
+            decideNext();
+        }
+    }
+
     private void skipEpochs(ControllerTerm term) {
-        if (!SkippedTerms.areBetween(lastCommittedEntry.term(), term.number())) return;
         var image = committedImage;
         long lastTerm = lastCommittedEntry.term();
         term.setDeciding(true);

@@ -1,7 +1,7 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.SingleVoter;
-import io.millrace.metadata.controller.SkippedEpochs;
+import io.millrace.metadata.history.GuessedHistory;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
@@ -94,7 +94,9 @@ final class MetadataFetcher {
         boolean isChecked = quorum.clock().monotonicNs() - lastControllerResponseNs < OUTAGE_NS;
         needsFullImage |= !isChecked && node == controllerLocator.controllerId();
         var request = new QuorumMessages.FetchMetadataRequest(
-                        needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(), MAX_WAIT_MS)
+                        needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(),
+                        MAX_WAIT_MS,
+                        base.properties().forkId())
                 .encode();
         var timeout = longerTimeouts.getOrDefault(node, RESPONSE_TIMEOUT);
         awaitedNode = node;
@@ -216,7 +218,11 @@ final class MetadataFetcher {
             fetchLater();
             return;
         }
-        if (quorum.image().index() == base.index() && response.leader() != node) fetchLater();
+        // an immediate repetition would get the same response
+        boolean isBehind = response.leader() != node
+                || decoded.get().index() < base.index()
+                || (response.kind() == QuorumMessages.UpdateKind.NONE && !isChecked);
+        if (quorum.image().index() == base.index() && isBehind) fetchLater();
         else fetch();
     }
 
@@ -229,10 +235,14 @@ final class MetadataFetcher {
     }
 
     private void onImage(ClusterImage image, ClusterImage base, int sender, boolean isOfController) {
-        boolean hasDiverged =
-                SkippedEpochs.haveDiverged(quorum.image(), image) || SingleVoter.hasGoneBack(base, image, sender);
-        if (!hasDiverged) quorum.publish(image);
-        else if (isOfController) quorum.onDiverged();
+        boolean hasDiverged = History.of(image).hasDivergedFrom(quorum.image())
+                || new GuessedHistory(image).hasGoneBack(base, sender);
+        // if all voters have gone back, the other nodes have metadata that no election brings back
+        var voters = quorum.peers().votersOfOwnLog();
+        boolean mayBeLost = !isOfController && !quorum.peers().mayRegister() && !voters.contains(sender);
+        if (hasDiverged && isOfController) quorum.onDiverged();
+        else if (!hasDiverged
+                && !(mayBeLost && voters.containsAll(image.properties().voters()))) quorum.publish(image);
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.image.Fork;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -67,7 +68,7 @@ final class ProcessProbe {
 
     /// Connects to a node, and sends a request whose response has no content.
     Promise<RpcResult> connect(int node) {
-        var request = new QuorumMessages.FetchMetadataRequest(Long.MAX_VALUE, 0).encode();
+        var request = new QuorumMessages.FetchMetadataRequest(Long.MAX_VALUE, 0, Fork.NO_ID).encode();
         return peerChannels
                 .channelTo(node, PeerChannels.Purpose.PROBES)
                 .send(PeerApi.FETCH_METADATA, request, RESPONSE_TIMEOUT);

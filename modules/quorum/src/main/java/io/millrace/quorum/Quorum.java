@@ -5,7 +5,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.SkippedEpochs;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
@@ -361,7 +361,8 @@ public final class Quorum implements AutoCloseable {
         public void onApplied(MetadataLoader.Applied applied) {
             runOnQuorumLoop(() -> {
                 long index = applied.image().index();
-                if (applied.entries() == null && SkippedEpochs.haveDiverged(image(), applied.image())) onDiverged();
+                boolean isComparable = applied.entries() == null || History.isRecorded(applied.image());
+                if (isComparable && History.of(applied.image()).hasDivergedFrom(image())) onDiverged();
                 long maxBytes = RecentEntries.maxBytes(applied.image());
                 if (applied.entries() == null) source.recentEntries().reset(index);
                 else applied.entries().forEach(entry -> source.recentEntries().add(entry, maxBytes));
@@ -373,7 +374,7 @@ public final class Quorum implements AutoCloseable {
         @Override
         public void onBecameLeader(long term) {
             runOnQuorumLoop(() -> {
-                source.localController().startTerm(term);
+                source.localController().startTerm(term, peers != null && !peers.isRegistered());
                 if (peers != null) peers.onBecameController(source.log(), source.localController());
                 ensureClusterCreated();
             });

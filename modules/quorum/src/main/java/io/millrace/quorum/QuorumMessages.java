@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.image.Fork;
 import io.millrace.model.LogDirStatus;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
@@ -33,16 +34,21 @@ final class QuorumMessages {
     ///
     /// @param afterIndex the index of the caller's image, or [#FULL_IMAGE] for the whole image
     /// @param maxWaitMs  how long to wait for newer metadata
-    record FetchMetadataRequest(long afterIndex, int maxWaitMs) {
+    /// @param forkId     of the caller's image, since a fork uses indexes again. Older releases ignore it
+    record FetchMetadataRequest(long afterIndex, int maxWaitMs, long forkId) {
 
         static final long FULL_IMAGE = -1;
 
         ByteBuffer encode() {
-            return ByteBuffer.allocate(12).putLong(afterIndex).putInt(maxWaitMs).flip();
+            return ByteBuffer.allocate(20)
+                    .putLong(afterIndex)
+                    .putInt(maxWaitMs)
+                    .putLong(forkId)
+                    .flip();
         }
 
         static FetchMetadataRequest decode(ByteBuffer in) {
-            return new FetchMetadataRequest(in.getLong(), in.getInt());
+            return new FetchMetadataRequest(in.getLong(), in.getInt(), in.hasRemaining() ? in.getLong() : Fork.NO_ID);
         }
     }
 

@@ -6,7 +6,6 @@ import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
@@ -365,13 +364,14 @@ public final class QuorumPeers {
     /// Adds to a command for this controller what only the controller knows. Completes when it may be decided, see
     /// [ReplicaRemovals].
     private Promise<ControllerCommand> complete(ControllerCommand command) {
-        if (livenessMonitor == null) return Promise.completed(command);
+        var monitor = livenessMonitor;
+        if (monitor == null) return Promise.completed(command);
         return switch (command) {
-            case UpdateFeatures update -> Promise.completed(update.withMaxLevels(livenessMonitor.maxLevels()));
+            case UpdateFeatures update -> Promise.completed(update.withMaxLevels(monitor.maxLevels()));
             case ElectLeaders election when elections != null -> elections.complete(election);
             case UnregisterNode(int id, var _) ->
-                livenessMonitor.whenReplicasMayLeave(command).map(_ -> new UnregisterNode(id, voterContacts()));
-            default -> livenessMonitor.whenReplicasMayLeave(command);
+                monitor.whenReplicasMayLeave(command).map(_ -> new UnregisterNode(id, monitor.voterContacts()));
+            default -> monitor.whenReplicasMayLeave(command);
         };
     }
 
@@ -380,8 +380,8 @@ public final class QuorumPeers {
         return state != null && state.leader() == context.nodeId();
     }
 
-    private VoterContacts voterContacts() {
-        return livenessMonitor == null ? VoterContacts.UNKNOWN : livenessMonitor.voterContacts();
+    boolean isRegistered() {
+        return heartbeatSender.isRegistered();
     }
 
     /// A connection over which a node sent heartbeats has closed.

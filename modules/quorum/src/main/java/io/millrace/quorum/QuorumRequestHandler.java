@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerCommandCodec;
 import io.millrace.metadata.controller.ControllerResponseCodec;
 import io.millrace.metadata.controller.NodeCommand;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
@@ -166,10 +167,10 @@ final class QuorumRequestHandler {
     /// same image, and get the same records: a new topic can have thousands.
     void completeWaitingFetches() {
         if (waitingFetches.isEmpty()) return;
-        var updates = new HashMap<Long, Optional<Promise<ByteBuffer>>>();
+        var updates = new HashMap<QuorumMessages.FetchMetadataRequest, Optional<Promise<ByteBuffer>>>();
         for (var waiting : List.copyOf(waitingFetches)) {
             var request = waiting.request();
-            var update = updates.computeIfAbsent(request.afterIndex(), _ -> Optional.ofNullable(updateSince(request)));
+            var update = updates.computeIfAbsent(request, _ -> Optional.ofNullable(updateSince(request)));
             if (update.isPresent() && waitingFetches.remove(waiting))
                 update.get().thenAccept(bytes -> waiting.response().complete(bytes.duplicate()));
         }
@@ -189,6 +190,12 @@ final class QuorumRequestHandler {
     private @Nullable Promise<ByteBuffer> updateSince(QuorumMessages.FetchMetadataRequest request) {
         if (quorum.diverged().isDone()) return null;
         var recent = quorum.recentEntries();
+        long forkId = (recent == null ? quorum.image() : quorum.imageOfLog())
+                .properties()
+                .forkId();
+        // only whole images show whether the caller's history has diverged, and only the controller's image counts
+        if (request.forkId() != Fork.NO_ID && request.forkId() != forkId)
+            return quorum.isController() ? fullImages.response() : Promise.completed(noUpdate());
         if (recent == null && request.afterIndex() > 0 && ImageWorker.isLarge(quorum.image()))
             return Promise.completed(noUpdate());
         if (request.afterIndex() >= (recent == null ? quorum.image().index() : recent.end())) return null;

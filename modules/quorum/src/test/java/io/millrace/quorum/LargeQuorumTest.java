@@ -86,7 +86,7 @@ class LargeQuorumTest {
     @Test
     void oneEntrySkipsTheEpochsOfAllPartitions() throws IOException {
         var image = withVoter(25_000);
-        controllerOf(image).startTerm(101);
+        controllerOf(image).startTerm(101, false);
 
         assertEquals(2, runWorker(), "the records, and their entry");
         var skipped = image.after(SkippedEpochs.of(image, 0, 101), image.index());
@@ -98,7 +98,7 @@ class LargeQuorumTest {
     void epochsAreNotSkippedAgainIfAnEarlierAttemptIsCommittedMeanwhile() throws IOException {
         var image = withVoter(3_000);
         var controller = controllerOf(image);
-        controller.startTerm(101);
+        controller.startTerm(101, false);
         controller.onCommitted(new MetadataLoader.Applied(image, new EntryId(101, 1), List.of(), null));
 
         assertEquals(1, runWorker(), "the records, but no entry");
@@ -150,7 +150,7 @@ class LargeQuorumTest {
         var controller = new LocalController(
                 log, new Controller(new PermissiveConfigSchema()), loop, new RealClock(), worker, _ -> {});
         controller.onCommitted(new MetadataLoader.Applied(image, EntryId.NONE, List.of(), null));
-        controller.startTerm(1);
+        controller.startTerm(1, false);
         return controller;
     }
 

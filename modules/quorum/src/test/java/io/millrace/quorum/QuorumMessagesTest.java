@@ -22,7 +22,7 @@ class QuorumMessagesTest {
 
     @Test
     void messagesSurviveEncodingAndDecoding() {
-        var fetch = new FetchMetadataRequest(77, 2000);
+        var fetch = new FetchMetadataRequest(77, 2000, 5);
         assertEquals(fetch, FetchMetadataRequest.decode(fetch.encode()));
         for (var news : UpdateKind.values()) {
             var response = new FetchMetadataResponse(3, news, 78, BYTES);

@@ -25,7 +25,7 @@ class VoterReconfigurationTest {
         new SimulatedMetadataLog(agreement, 2).start(new RecordingReader(loop));
         var controller = new LocalController(
                 log, new Controller(new PermissiveConfigSchema()), loop, loop, new ImageWorker(loop, loop), _ -> {});
-        controller.startTerm(1);
+        controller.startTerm(1, false);
         try (var loops = EventLoopGroup.start(1, new RealClock(), NetLimits.defaults(), Metrics.NONE);
                 var channels =
                         new PeerChannels(PeerChannelsTest.factory(loops), new PeerAddresses(1, "", _ -> {}), loop)) {

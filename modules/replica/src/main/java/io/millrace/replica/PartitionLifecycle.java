@@ -10,6 +10,7 @@ import io.millrace.log.directory.LogRequest;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.log.directory.OfflineLogDirException;
 import io.millrace.logdir.BrokenInvariantException;
+import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Topic;
@@ -294,10 +295,7 @@ final class PartitionLifecycle {
 
     /// After a skip, the quorum may have lost the assignment instead of moving the partition.
     private boolean mayBeUnique(Replica replica) {
-        return image.get()
-                .partition(replica.id())
-                .filter(state -> state.hasSkippedSince(replica.state()))
-                .isPresent();
+        return new GuessedHistory(image.get()).mayHaveForgotten(replica.id(), replica.state());
     }
 
     /// Truncates or restarts the log of a replica on a file thread. Meanwhile the partition is not open;

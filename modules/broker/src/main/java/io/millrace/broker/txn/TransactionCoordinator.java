@@ -7,6 +7,7 @@ import io.millrace.coordinator.txn.TxnRecord;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnState;
 import io.millrace.coordinator.txn.TxnStateMachine;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
@@ -53,6 +54,9 @@ public final class TransactionCoordinator implements TxnCommandRouter {
     private final PerShard<CommitGate> gates;
     private final PerShard<CommitDrain> drains;
 
+    /// See [History#firstProducerId]. Written and read by all event loops.
+    private volatile long firstProducerId;
+
     public TransactionCoordinator(ShardContext context, Shards shards, TxnCoordinatorConfig config) {
         this.coordinators = new CoordinatorRuntime<>(new Kind(config), context, shards);
         this.markerClients = BrokerClients.perShard(context, shards, "markers");
@@ -92,6 +96,7 @@ public final class TransactionCoordinator implements TxnCommandRouter {
     /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
     /// after the shard has applied a new metadata image.
     public void onMetadataUpdate(Shard shard) {
+        firstProducerId = History.of(shard.image()).firstProducerId();
         coordinators.onMetadataUpdate(shard);
     }
 
@@ -153,7 +158,7 @@ public final class TransactionCoordinator implements TxnCommandRouter {
 
         @Override
         public TxnStateMachine newStateMachine(long heapBytes) {
-            return new TxnStateMachine(config, heapBytes);
+            return new TxnStateMachine(config, heapBytes, () -> firstProducerId);
         }
 
         @Override

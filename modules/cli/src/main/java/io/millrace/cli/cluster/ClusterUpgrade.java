@@ -52,7 +52,8 @@ final class ClusterUpgrade extends AdminCommand {
             "backups restore transactions whole and have delayed records, and deleted topics can be restored",
             "links resolve their start to offsets and move share groups whole; in active-active, groups of the same name share their offsets",
             "idle partitions go dormant, and nodes can be dedicated controllers or brokers",
-            "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere");
+            "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere",
+            "restores and full outages are recorded, and leader epochs never go back for running clients");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

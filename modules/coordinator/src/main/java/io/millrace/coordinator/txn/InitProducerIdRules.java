@@ -25,8 +25,11 @@ final class InitProducerIdRules {
         return initialize(init, identity, nowMs);
     }
 
+    /// @param firstProducerId a new instance does not get a lower id. The disks may have gone back since that was
+    /// issued,
+    ///     so that a running instance has the next epoch already
     static Decision<TxnCommand, TxnRecord, TxnResponse> decide(
-            TransactionMetadata current, InitProducerId init, long nowMs) {
+            TransactionMetadata current, InitProducerId init, long firstProducerId, long nowMs) {
         var identity = current.identity();
         var expected = init.expectedProducer();
         boolean isNewInstance = expected.equals(ProducerIdAndEpoch.NONE);
@@ -39,8 +42,12 @@ final class InitProducerIdRules {
             case PREPARE_COMMIT, PREPARE_ABORT ->
                 TxnDecisions.refuse(current, init.token(), Errors.CONCURRENT_TRANSACTIONS);
             case ONGOING -> abort(current, init, nowMs);
-            case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT ->
-                isRetry ? replyToRetry(identity, init, nowMs) : bumpEpoch(identity, isNewInstance, init, nowMs);
+            case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT -> {
+                if (isRetry) yield replyToRetry(identity, init, nowMs);
+                yield isNewInstance && identity.current().id() < firstProducerId
+                        ? decideNew(init, (short) 0, nowMs)
+                        : bumpEpoch(identity, isNewInstance, init, nowMs);
+            }
         };
     }
 

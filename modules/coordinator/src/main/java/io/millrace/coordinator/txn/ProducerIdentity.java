@@ -1,5 +1,7 @@
 package io.millrace.coordinator.txn;
 
+import io.millrace.model.record.ProducerIdRanges;
+
 /// The producer that owns a transactional id, with what it takes to recognise a retry of the request that changed
 /// its epoch.
 ///
@@ -32,6 +34,14 @@ public record ProducerIdentity(ProducerIdAndEpoch current, ProducerIdAndEpoch pr
     /// Another instance takes over the transactional id.
     ProducerIdentity takenOver(long newProducerId) {
         return of(successor(newProducerId));
+    }
+
+    /// Whether another instance has taken over from `producer` with a new id, after a full outage.
+    boolean hasReplaced(ProducerIdAndEpoch producer, long firstProducerId) {
+        return !ProducerIdRanges.isShared(producer.id())
+                && producer.id() < firstProducerId
+                && firstProducerId <= current.id()
+                && !producer.equals(previous);
     }
 
     private ProducerIdAndEpoch successor(long newProducerId) {

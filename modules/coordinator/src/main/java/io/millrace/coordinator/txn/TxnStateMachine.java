@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
 
     private final TxnCoordinatorConfig config;
     private final long maxBytes;
+    private final LongSupplier firstProducerId;
     private final Map<String, TransactionMetadata> transactions = new LinkedHashMap<>();
 
     /// Tokens of EndTxn requests that wait for markers, by transactional id.
@@ -58,11 +60,13 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
 
     /// Without a budget for the heap.
     public TxnStateMachine(TxnCoordinatorConfig config) {
-        this(config, Long.MAX_VALUE);
+        this(config, Long.MAX_VALUE, () -> 0);
     }
 
     /// @param heapBytes this shard's part of the heap, from which its budget follows
-    public TxnStateMachine(TxnCoordinatorConfig config, long heapBytes) {
+    /// @param firstProducerId the first that the cluster has issued since its last full outage
+    public TxnStateMachine(TxnCoordinatorConfig config, long heapBytes, LongSupplier firstProducerId) {
+        this.firstProducerId = firstProducerId;
         this.config = config;
         this.maxBytes = ClientState.TRANSACTIONAL_IDS.budgetBytes(heapBytes);
     }
@@ -72,11 +76,20 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
         return switch (command) {
             case InitProducerId init -> initProducerId(init, nowMs);
             case AddPartitions add ->
-                withTransaction(add.token(), add.id(), current -> AddPartitionsRules.decide(current, add, nowMs));
+                withTransaction(
+                        add.token(),
+                        add.id(),
+                        add.producer(),
+                        current -> AddPartitionsRules.decide(current, add, nowMs));
             case VerifyPartitions verify ->
-                withTransaction(verify.token(), verify.id(), current -> AddPartitionsRules.decide(current, verify));
+                withTransaction(
+                        verify.token(),
+                        verify.id(),
+                        verify.producer(),
+                        current -> AddPartitionsRules.decide(current, verify));
             case EndTxn end ->
-                withTransaction(end.token(), end.id(), current -> EndTxnRules.decide(current, end, nowMs));
+                withTransaction(
+                        end.token(), end.id(), end.producer(), current -> EndTxnRules.decide(current, end, nowMs));
             case Describe(long token, var id) -> describe(token, id, nowMs);
             case ListAll list -> ListTransactionsRules.decide(transactions.values(), list, nowMs);
             case Loaded _ -> TxnLoadRules.decide(transactions.values(), nowMs, config);
@@ -139,7 +152,7 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
             return TxnDecisions.refuse(init.token(), Errors.INVALID_TRANSACTION_TIMEOUT);
         }
         var current = transactions.get(init.id());
-        if (current != null) return InitProducerIdRules.decide(current, init, nowMs);
+        if (current != null) return InitProducerIdRules.decide(current, init, firstProducerId.getAsLong(), nowMs);
         if (transactions.size() >= config.maxIds() || usedPercent() >= 100)
             return TxnDecisions.refuse(init.token(), Errors.POLICY_VIOLATION);
         return InitProducerIdRules.decideNew(init, config.firstEpoch(), nowMs);
@@ -154,10 +167,16 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
 
     /// Applies `rule` to a request that needs a known transactional id.
     private Decision<TxnCommand, TxnRecord, TxnResponse> withTransaction(
-            long token, String id, Function<TransactionMetadata, Decision<TxnCommand, TxnRecord, TxnResponse>> rule) {
+            long token,
+            String id,
+            ProducerIdAndEpoch producer,
+            Function<TransactionMetadata, Decision<TxnCommand, TxnRecord, TxnResponse>> rule) {
         if (id.isEmpty()) return TxnDecisions.refuse(token, Errors.INVALID_REQUEST);
         var current = transactions.get(id);
-        return current == null ? TxnDecisions.refuse(token, Errors.INVALID_PRODUCER_ID_MAPPING) : rule.apply(current);
+        if (current == null) return TxnDecisions.refuse(token, Errors.INVALID_PRODUCER_ID_MAPPING);
+        return current.identity().hasReplaced(producer, firstProducerId.getAsLong())
+                ? TxnDecisions.refuse(current, token, Errors.PRODUCER_FENCED)
+                : rule.apply(current);
     }
 
     /// Applies `rule` to a timer or task result; ignored if the id has been deleted.

@@ -170,7 +170,7 @@ class InitProducerIdRulesTest {
 
     @Test
     void withoutMemoryOnlyNewIdsAreRefused() {
-        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000);
+        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000, () -> 0);
         var known = new TxnCommand.InitProducerId(1, "known", 1_000, ProducerIdAndEpoch.NONE, 1);
         var other = new TxnCommand.InitProducerId(2, "other", 1_000, ProducerIdAndEpoch.NONE, 2);
         small.decide(known, 0).records().forEach(small::apply);
@@ -179,5 +179,23 @@ class InitProducerIdRulesTest {
         assertEquals(1, small.decide(known, 0).records().size());
         small.apply(new TxnRecord.TransactionalIdExpired("known"));
         assertEquals(0, small.usedPercent());
+    }
+
+    @Test
+    void afterAFullOutageANewInstanceFencesEpochsThatTheDisksHaveLost() {
+        shard.onFullOutage();
+        var stored = shard.ready(initProducerId());
+        shard.onFullOutage();
+        var continued = shard.ready(end(stored, false));
+        assertEquals(stored.id(), continued.id());
+
+        var next = shard.ready(initProducerId());
+
+        shard.done(add(next, ORDERS));
+        for (var running : List.of(continued, continued.nextEpoch())) {
+            shard.refused(Errors.PRODUCER_FENCED, add(running, ORDERS));
+            shard.refused(Errors.PRODUCER_FENCED, end(running, true));
+            shard.refused(Errors.PRODUCER_FENCED, initProducerId(running));
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.millrace.model.record.ProducerIdRanges;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
 import java.util.ArrayList;
@@ -34,8 +35,9 @@ final class TxnStateMachineHost {
 
     record Timer(long atMs, long order, TxnCommand command) {}
 
-    final TxnStateMachine stateMachine = new TxnStateMachine(TxnCoordinatorConfig.defaults());
-    private final TxnStateMachine replayedMachine = new TxnStateMachine(TxnCoordinatorConfig.defaults());
+    private long firstProducerId;
+    final TxnStateMachine stateMachine = newStateMachine();
+    private final TxnStateMachine replayedMachine = newStateMachine();
     final List<TxnRecord> log = new ArrayList<>();
     final Map<String, Timer> timers = new HashMap<>();
 
@@ -48,6 +50,15 @@ final class TxnStateMachineHost {
     private long nowMs = 1_700_000_000_000L;
     private long order;
     private long nextId = 1_000;
+
+    private TxnStateMachine newStateMachine() {
+        return new TxnStateMachine(TxnCoordinatorConfig.defaults(), Long.MAX_VALUE, () -> firstProducerId);
+    }
+
+    void onFullOutage() {
+        nextId += ProducerIdRanges.firstId("c");
+        firstProducerId = nextId;
+    }
 
     long nowMs() {
         return nowMs;

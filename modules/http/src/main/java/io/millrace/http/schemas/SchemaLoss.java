@@ -1,8 +1,9 @@
 package io.millrace.http.schemas;
 
-import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
 import io.millrace.model.link.MirrorState;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,8 +36,7 @@ final class SchemaLoss {
         while (!isChecked() && System.nanoTime() - deadlineNs < 0) Thread.sleep(POLL_INTERVAL);
     }
 
-    /// Empty if nothing can be lost. Otherwise a text that differs after each further loss: the metadata does not
-    /// count losses, but each begins a leader epoch.
+    /// Empty if nothing can be lost. Otherwise a text that differs after each further loss.
     ///
     /// @param hasUsedIds if not, the whole topic may have been lost, which only other topics show
     Optional<String> history(Supplier<ClusterImage> images, boolean hasUsedIds) {
@@ -47,8 +47,16 @@ final class SchemaLoss {
                         || (hasUsedIds
                                 ? continuesCopy(image, schemas)
                                 : image.topics().stream().anyMatch(topic -> continuesCopy(image, topic))))
-                .map(schemas -> image.clusterId() + "/" + schemas.id() + "/"
-                        + schemas.partitions().getFirst().leaderEpoch());
+                .map(schemas -> image.clusterId() + "/" + schemas.id() + "/" + lastLosses(image, schemas));
+    }
+
+    /// Of each kind. Without recorded forks, every leader epoch counts as a loss.
+    private static String lastLosses(ClusterImage image, Topic schemas) {
+        var state = schemas.partitions().getFirst();
+        if (!History.isRecorded(image)) return String.valueOf(state.leaderEpoch());
+        var cutover = image.links().partition(new PartitionId(schemas.id(), 0)).fork();
+        return History.of(image).lastLoss(schemas).orElse("") + "/"
+                + state.verification().uncleanEpoch() + "/" + (cutover == null ? -1 : cutover.offset());
     }
 
     /// By an unclean election, or when it became a mirror.
@@ -58,11 +66,10 @@ final class SchemaLoss {
                 || (mirror != null && !mirror.savedTopic().isEmpty());
     }
 
-    /// Whether a topic goes on from a copy that may have been behind. A restore, a recovery and a quorum that may
-    /// have older disks all skip leader epochs.
+    /// Whether a topic goes on from a copy that may have been behind.
     private static boolean continuesCopy(ClusterImage image, Topic topic) {
         var mirror = image.links().mirror(topic.id());
-        return topic.partitions().getFirst().leaderEpoch() >= RecoveredMetadata.EPOCH_GAP
+        return History.of(image).lastLoss(topic).isPresent()
                 || (mirror != null && mirror.state() == MirrorState.FAILED_OVER);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.http.schemas.SchemasInMemory.Fault;
+import io.millrace.metadata.image.Fork;
 import io.millrace.model.link.MirrorState;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.rest.RegistryAccess;
@@ -112,6 +113,19 @@ class SchemaStoreTest {
         assertEquals(2, newId(first, "b"));
         topic.detach(MirrorState.FAILED_OVER);
         assertTrue(newId(first, "c") > 1_000);
+    }
+
+    @Test
+    void idsSkipOnceForEachLossyForkAndNeverForARestart() throws InterruptedException {
+        int last = newId(first, "a");
+        for (var name : List.of("b", "c")) {
+            topic.fork(Fork.Cause.RESTART);
+            assertEquals(last + 1, newId(first, name));
+            topic.fork(Fork.Cause.PARTIAL_START);
+            int skipped = newId(second, name + name);
+            assertTrue(skipped > last + 1_000);
+            last = skipped;
+        }
     }
 
     private static int newId(SchemaStore node, String subject) throws InterruptedException {

@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.client.Call;
 import io.millrace.client.TestSession;
 import io.millrace.client.UnansweredException;
-import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.history.EpochGaps;
+import io.millrace.metadata.history.Forks;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
@@ -114,7 +118,15 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
         change(
                 new TopicCreated(id, "orders"),
                 new PartitionCreated(
-                        id, 0, PartitionState.ofReplicas(List.of(1)).inEpoch(RecoveredMetadata.EPOCH_GAP)));
+                        id, 0, PartitionState.ofReplicas(List.of(1)).inEpoch(EpochGaps.RESTORE)));
+    }
+
+    /// A full outage at the newest feature level, with a new leader.
+    void fork(Fork.Cause cause) {
+        if (!History.isRecorded(image()))
+            change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.NEWEST.number()), Forks.first(image(), 0));
+        long nowMs = Duration.ofDays(image().properties().forks().size()).toMillis();
+        change(Forks.afterOutage(image(), cause, 1, nowMs).toArray(MetadataRecord[]::new));
     }
 
     void detach(MirrorState state) {

@@ -6,6 +6,8 @@ import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.ControllerResponse.ProducerIds;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.history.Forks;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -29,14 +31,15 @@ final class ClusterRules {
 
     private ClusterRules() {}
 
-    static ControllerResult create(ClusterImage image, CreateCluster command) {
+    static ControllerResult create(ClusterImage image, CreateCluster command, long nowMs) {
         if (command.clusterId().isEmpty())
             return ControllerResult.responseOnly(new Refused(Errors.INVALID_REQUEST, "The cluster id is empty."));
         if (!image.clusterId().isEmpty())
             return ControllerResult.responseOnly(
                     new Refused(Errors.INVALID_REQUEST, "The cluster " + image.clusterId() + " was already created."));
         var level = new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.NEWEST.number());
-        return new ControllerResult(List.of(new ClusterCreated(command.clusterId()), level), new Done());
+        var created = new ClusterCreated(command.clusterId());
+        return ControllerResult.done(List.of(created, level, Forks.first(image.after(List.of(created), 0), nowMs)));
     }
 
     static ControllerResult allocateProducerIds(ClusterImage image, AllocateProducerIds command, long nowMs) {
@@ -46,11 +49,10 @@ final class ClusterRules {
         var records = new ArrayList<MetadataRecord>();
         if (ProducerIdRanges.isShared(first) && image.level().includes(ClusterLevel.LINKS)) {
             if (first > 0) records.add(new SharedProducerIdsUsed(first));
-            // added, so that the gap which a recovered quorum has skipped is also skipped in the cluster's own range
-            first += ProducerIdRanges.firstId(image.clusterId());
+            first = ProducerIdRanges.inOwnRange(image.clusterId(), first);
         }
-        // no other voter would notice that the disk of the only voter has gone back in time
-        if (image.properties().voters().size() == 1 && !ProducerIdRanges.isShared(first)) {
+        // without forks, only the clock tells that all disks have gone back in time
+        if (!History.isRecorded(image) && !ProducerIdRanges.isShared(first)) {
             long elapsedIds = (long) SkippedEpochs.clockSeconds(nowMs) * PRODUCER_IDS_PER_BLOCK;
             first = Math.max(first, ProducerIdRanges.idAt(image.clusterId(), elapsedIds));
         }

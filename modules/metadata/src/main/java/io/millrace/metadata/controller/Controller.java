@@ -58,10 +58,10 @@ public final class Controller {
     /// @param nowMs wall-clock milliseconds of the deciding node, for time-dependent rules
     public ControllerResult decide(ClusterImage image, ControllerCommand command, long nowMs) {
         return switch (command) {
-            case CreateCluster create -> ClusterRules.create(image, create);
+            case CreateCluster create -> ClusterRules.create(image, create, nowMs);
             case AllocateProducerIds allocate -> ClusterRules.allocateProducerIds(image, allocate, nowMs);
             case SetVoters set -> ClusterRules.setVoters(image, set);
-            case UpdateFeatures update -> FeatureRules.update(image, update);
+            case UpdateFeatures update -> FeatureRules.update(image, update, nowMs);
             case AlterScramCredentials alter -> ScramCredentialRules.alter(image, alter);
             case AlterQuotas alter -> QuotaRules.alter(image, alter);
             case SetExceededDiskQuotas set -> QuotaRules.setExceededDiskQuotas(image, set);

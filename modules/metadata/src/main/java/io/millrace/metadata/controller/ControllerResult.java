@@ -15,7 +15,7 @@ public record ControllerResult(List<MetadataRecord> records, ControllerResponse 
         return new ControllerResult(List.of(), response);
     }
 
-    static ControllerResult done(List<MetadataRecord> records) {
+    public static ControllerResult done(List<MetadataRecord> records) {
         return new ControllerResult(records, new ControllerResponse.Done());
     }
 

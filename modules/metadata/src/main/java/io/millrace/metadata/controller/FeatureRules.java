@@ -5,6 +5,8 @@ import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
 import io.millrace.metadata.controller.ClusterCommand.UpgradeType;
 import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.history.Forks;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -26,7 +28,7 @@ final class FeatureRules {
 
     private FeatureRules() {}
 
-    static ControllerResult update(ClusterImage image, UpdateFeatures command) {
+    static ControllerResult update(ClusterImage image, UpdateFeatures command, long nowMs) {
         var records = new ArrayList<MetadataRecord>();
         for (var update : command.updates()) {
             var invalid = validate(image, update);
@@ -36,6 +38,8 @@ final class FeatureRules {
             var refused = validateNodes(image, command.maxLevels(), update.level());
             if (refused != null) return ControllerResult.responseOnly(refused);
             records.add(new FeatureLevelSet(update.feature(), (short) update.level()));
+            if (ClusterLevel.of(update.level()).includes(ClusterLevel.RECORDED_HISTORY) && !History.isRecorded(image))
+                records.add(Forks.first(image, nowMs));
         }
         return new ControllerResult(command.validateOnly() ? List.of() : records, new Done());
     }

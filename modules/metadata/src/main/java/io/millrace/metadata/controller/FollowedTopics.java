@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
 import io.millrace.metadata.controller.StoreCommand.FollowTopics;
+import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
@@ -196,7 +197,7 @@ public final class FollowedTopics {
                 state.inSync(),
                 state.eligibleLeaders(),
                 state.leader(),
-                Math.addExact(sourceEpoch, RecoveredMetadata.EPOCH_GAP),
+                Math.addExact(sourceEpoch, EpochGaps.RESTORE),
                 partitionEpoch,
                 state.move(),
                 state.verification());

@@ -89,13 +89,7 @@ final class NodeRules {
                     ? isrRules.withLostReplica(topic, state, id)
                     : isrRules.withUnverified(topic, state, List.of(id));
         };
-        return changeNode(
-                image,
-                node,
-                restart,
-                SingleVoter.isOnlyVoter(image, id)
-                        ? state -> SingleVoter.onRegistered(state, nowMs)
-                        : UnaryOperator.identity());
+        return changeNode(image, node, restart, SkippedEpochs.onRegistered(image, id, nowMs));
     }
 
     private static Refused removedError(int id) {

@@ -6,6 +6,7 @@ import io.millrace.metadata.controller.ReplicaPlacement.Placed;
 import io.millrace.metadata.controller.ReplicaPlacement.Refused;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.NewPartitions;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
@@ -82,7 +83,10 @@ final class PartitionCreation {
             case Placed(var partitions) -> {
                 int first = topic.partitions().size();
                 for (int i = 0; i < partitions.size(); i++) {
-                    var state = SkippedEpochs.ofAdded(image, topic, partitions.get(i));
+                    int epoch = image.links().isReadOnly(topic.id())
+                            ? 0
+                            : History.of(image).epochOfAddedPartition(topic);
+                    var state = epoch > 0 ? partitions.get(i).inEpoch(epoch) : partitions.get(i);
                     int min = MinInSyncReplicas.of(image, topic.name(), state);
                     records.add(new PartitionCreated(topic.id(), first + i, state.withInitialEligibleLeaders(min)));
                 }

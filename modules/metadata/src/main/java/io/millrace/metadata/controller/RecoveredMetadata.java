@@ -1,6 +1,9 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.history.EpochGaps;
+import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 /// Computes the metadata with which a new quorum begins, after a majority of the voters was lost.
 ///
@@ -26,8 +30,7 @@ public final class RecoveredMetadata {
     /// Small, because people type node ids.
     static final int NODE_ID_GAP = 100;
 
-    /// Leader epochs must also be higher than those in any log, or replicas would not find where they diverge.
-    public static final int EPOCH_GAP = 100_000;
+    public static final int EPOCH_GAP = EpochGaps.RESTORE;
 
     private RecoveredMetadata() {}
 
@@ -44,11 +47,11 @@ public final class RecoveredMetadata {
         records.add(new ProducerIdsAllocated(voter, last.properties().nextProducerId() + gaps * PRODUCER_ID_GAP));
         records.add(new VotersChanged(List.of(voter)));
         for (var node : last.nodes()) records.add(new NodeRegistered(node.withState(NodeState.FENCED)));
-        int epochGap = Math.multiplyExact(gaps, EPOCH_GAP);
+        int epochGap = Math.multiplyExact(gaps, EpochGaps.RESTORE);
         records.addAll(new LeaderAndIsrRules(last)
                 .applyToAll((_, state) -> recover(state, survivors, epochGap).asUnclean(last.level())));
         records.addAll(AdoptedTopics.begin(last));
-        return last.after(records, last.index());
+        return Forks.addTo(last.after(records, last.index()), last, Fork.Cause.RECOVERY, Objects.hash(voter, gaps));
     }
 
     /// The partition continues with the records of its complete survivors. Other nodes may have got more records

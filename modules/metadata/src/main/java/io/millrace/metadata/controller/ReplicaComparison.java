@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.ReplicaCommand.ComparedLogs;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.PartitionState;
@@ -73,9 +74,8 @@ public final class ReplicaComparison {
         if (stale.equals(eligible) && isEligibleAbsent) return result(PartitionState.NO_LEADER, false, stale);
         boolean isProven = eligible.size() > 1 && !stale.equals(eligible);
         if (!isProven && !isFinal) return Optional.empty();
-        // after skipped epochs, the eligible leaders may not be the latest that there were
-        boolean mayHaveSkipped = state.leaderEpoch() - bestEligible.lastEpoch() >= SkippedEpochs.MIN_EPOCH_GAP;
-        var missed = isProven && !mayHaveSkipped ? List.<Integer>of() : absent();
+        boolean mayHaveLaterLeaders = History.of(image).mayHaveLostLeadersSince(bestEligible.lastEpoch(), state);
+        var missed = isProven && !mayHaveLaterLeaders ? List.<Integer>of() : absent();
         // an absent replica may still restore the end of a corrupt log, so its offsets must not be used again
         boolean keepsOffsets = isEligibleAbsent && log(best(contenders)).endOffset() < committed;
         int leader = best(keepsOffsets ? eligible : contenders);

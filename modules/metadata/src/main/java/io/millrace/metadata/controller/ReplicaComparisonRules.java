@@ -3,9 +3,15 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.controller.PartitionDecisions.Decision;
 import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Fork;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.TopicNameRules;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -45,6 +51,18 @@ final class ReplicaComparisonRules {
                 return new Decision(Errors.NONE, isrRules.withComparedLogs(topic, state, result));
             });
         }
-        return decisions.result();
+        var elected = decisions.result();
+        var records = new ArrayList<>(elected.records());
+        if (records.stream().anyMatch(record -> mayLoseSchemas(image, record)))
+            records.addAll(Forks.markLossy(image, Fork.Cause.PARTIAL_START));
+        return new ControllerResult(records, elected.response());
+    }
+
+    /// The only voter elects itself at once. That it starts without other nodes shows only when logs are compared.
+    private static boolean mayLoseSchemas(ClusterImage image, MetadataRecord record) {
+        return image.properties().voters().size() == 1
+                && record instanceof PartitionChanged(var topic, int _, var state)
+                && image.topic(topic).orElseThrow().name().equals(TopicNameRules.SCHEMAS)
+                && !state.verification().uncompared().isEmpty();
     }
 }

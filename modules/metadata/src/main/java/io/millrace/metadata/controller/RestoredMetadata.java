@@ -1,7 +1,10 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.history.EpochGaps;
+import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.BackupAwaited;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
@@ -63,7 +66,7 @@ public final class RestoredMetadata {
         if (isReadOnly)
             for (var topic : backup.readableTopics())
                 if (!topic.isInternal()) records.add(new TopicFollowed(topic.id()));
-        return ClusterImage.EMPTY.after(records, 0);
+        return Forks.addTo(ClusterImage.EMPTY.after(records, 0), backup, Fork.Cause.RESTORE, clusterId.hashCode());
     }
 
     /// A gap alone would give the same ids to two restores of one backup. Ids of the shared range move to the range
@@ -107,15 +110,13 @@ public final class RestoredMetadata {
                 List.of(),
                 List.of(node),
                 PartitionState.NO_LEADER,
-                Math.addExact(state.leaderEpoch(), RecoveredMetadata.EPOCH_GAP),
+                Math.addExact(state.leaderEpoch(), EpochGaps.RESTORE),
                 0);
     }
 
     /// Read-only clusters take a higher version for a newer one, and may have seen a later backup than this.
     private RemoteLog withVersionGap(RemoteLog log) {
-        return isReadOnly
-                ? log
-                : new RemoteLog(log.version() + RecoveredMetadata.EPOCH_GAP, log.startOffset(), log.objects());
+        return isReadOnly ? log : new RemoteLog(log.version() + EpochGaps.RESTORE, log.startOffset(), log.objects());
     }
 
     private boolean isRestored(ConfigSet setting) {

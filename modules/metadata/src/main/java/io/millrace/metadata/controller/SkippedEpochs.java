@@ -1,24 +1,25 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.history.EpochGaps;
+import io.millrace.metadata.history.Forks;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
-import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.function.UnaryOperator;
 
-/// The records with which a controller skips the producer ids and epochs that an absent voter may know.
+/// The records with which a controller skips the producer ids and epochs that a lost history may have used, below
+/// [ClusterLevel#RECORDED_HISTORY]. From then on, [Forks] does that.
 public final class SkippedEpochs {
 
-    static final int MIN_EPOCH_GAP = 100;
     private static final int PRODUCER_IDS_PER_TERM = 1_000;
 
     /// More than a cluster allocates between two backups.
@@ -38,7 +39,7 @@ public final class SkippedEpochs {
     }
 
     static PartitionState skip(PartitionState state, int minEpoch) {
-        return new EpochsSkipped(MIN_EPOCH_GAP, minEpoch).applyTo(state);
+        return new EpochsSkipped(EpochGaps.PARTIAL_START, minEpoch).applyTo(state);
     }
 
     /// Epochs and ids advance with the Raft term, so a later skip from the same image goes further.
@@ -54,80 +55,40 @@ public final class SkippedEpochs {
                 .records());
         long nextId = image.after(records, image.index()).properties().nextProducerId();
         records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));
-        var skipped = new EpochsSkipped(MIN_EPOCH_GAP, Math.toIntExact(term));
+        var skipped = new EpochsSkipped(EpochGaps.PARTIAL_START, Math.toIntExact(term));
         // a single record is committed for all partitions or for none
         if (image.level().includes(ClusterLevel.LARGE_CLUSTERS)) records.add(skipped);
         else records.addAll(new LeaderAndIsrRules(image).applyToAll((_, state) -> skipped.applyTo(state)));
         return records;
     }
 
-    /// Skips the producer ids that the cluster of a newer backup may have used, and the epochs of `_schemas`, which
-    /// makes the registry skip schema ids.
-    static List<MetadataRecord> afterNewerBackup(ClusterImage image, StoreCommand.SkipIds command) {
+    /// Skips the producer ids that a lost history may have used, and makes the registry skip schema ids: by the cause
+    /// of the fork, or else by the epoch of `_schemas`.
+    static List<MetadataRecord> afterRollback(ClusterImage image, StoreCommand.SkipIds command) {
         var records = new ArrayList<>(
                 ClusterRules.allocateProducerIds(image, new AllocateProducerIds(command.node()), command.wallMs())
                         .records());
         long nextId = image.after(records, image.index()).properties().nextProducerId();
         records.add(new ProducerIdsAllocated(
                 command.node(), Math.max(nextId, command.nextProducerId()) + PRODUCER_IDS_AFTER_BACKUP));
-        int minEpoch = Math.max(RecoveredMetadata.EPOCH_GAP, clockSeconds(command.wallMs()));
+        if (History.isRecorded(image)) {
+            records.addAll(Forks.markLossy(image, Fork.Cause.ROLLBACK));
+            return records;
+        }
+        int minEpoch = Math.max(EpochGaps.RESTORE, clockSeconds(command.wallMs()));
         image.topic(TopicNameRules.SCHEMAS)
                 .ifPresent(topic -> records.add(new MetadataRecord.PartitionChanged(
                         topic.id(), 0, skip(topic.partitions().getFirst(), minEpoch))));
         return records;
     }
 
-    /// The first state of a partition that is added to a topic. If the topic has skipped epochs, an absent node may
-    /// have a partition of the same number that the quorum has lost, and so may the object store.
-    static PartitionState ofAdded(ClusterImage image, Topic topic, PartitionState state) {
-        int epoch = topic.partitions().getFirst().leaderEpoch();
-        boolean mayBeRestored = epoch >= RecoveredMetadata.EPOCH_GAP
-                && image.remoteLogs().clock().nowMs() > 0;
-        boolean mayExist = epoch >= MIN_EPOCH_GAP
+    /// What the start of a node does to every partition. The disk of the only voter may be from a snapshot, so it
+    /// skips all epochs that other nodes may know.
+    static UnaryOperator<PartitionState> onRegistered(ClusterImage image, int node, long nowMs) {
+        boolean skips = image.isOnlyVoter(node)
+                && image.nodes().size() > 1
                 && image.level().includes(ClusterLevel.VERIFIED_REPLICAS)
-                && !image.links().isReadOnly(topic.id())
-                && (mayBeRestored || image.nodes().stream().anyMatch(Node::isFenced));
-        return mayExist ? state.inEpoch(epoch) : state;
-    }
-
-    /// Whether the quorum may have lost the assignment of a replica to `node`, instead of moving the replica away: it
-    /// has skipped epochs since `own`.
-    public static boolean mayHaveLostReplica(ClusterImage own, ClusterImage current, int node) {
-        for (var topic : own.topics()) {
-            for (int index = 0; index < topic.partitions().size(); index++) {
-                var before = topic.partitions().get(index);
-                var now = current.partition(new PartitionId(topic.id(), index)).orElse(before);
-                boolean isGone =
-                        before.replicas().contains(node) && !now.replicas().contains(node);
-                boolean isAddedAgain =
-                        before.original().contains(node) && now.adding().contains(node);
-                if ((isGone || isAddedAgain) && now.hasSkippedSince(before)) return true;
-            }
-        }
-        return false;
-    }
-
-    /// Whether two committed images cannot be of the same log: `own` has entries that a quorum lost before it
-    /// skipped.
-    public static boolean haveDiverged(ClusterImage own, ClusterImage current) {
-        boolean hasLaterIds =
-                current.properties().nextProducerId() > own.properties().nextProducerId();
-        if (current.index() <= own.index() && hasLaterIds) return true;
-        return current.index() >= own.index()
-                && current.knowsAllDeletions()
-                && own.topics().stream()
-                        .anyMatch(topic -> !current.wasDeleted(topic.id())
-                                && current.topic(topic.id())
-                                        .filter(now -> continues(topic, now))
-                                        .isEmpty());
-    }
-
-    private static boolean continues(Topic earlier, Topic later) {
-        var before = earlier.partitions();
-        var after = later.partitions();
-        return after.size() >= before.size()
-                && IntStream.range(0, before.size())
-                        .allMatch(
-                                i -> after.get(i).leaderEpoch() >= before.get(i).leaderEpoch());
+                && !History.isRecorded(image);
+        return state -> skips && !state.awaitsLeaderAfterRecovery() ? skip(state, clockSeconds(nowMs)) : state;
     }
 }

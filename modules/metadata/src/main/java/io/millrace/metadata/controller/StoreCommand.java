@@ -63,9 +63,10 @@ public sealed interface StoreCommand extends ControllerCommand {
     /// @param clockMs the time of the [StoreClock] in the newest backup; 0 if there is none
     record CompleteRecovery(long clockMs) implements StoreCommand {}
 
-    /// A node has found a backup that is newer than the metadata, see [SkippedEpochs#afterNewerBackup].
+    /// A node has found metadata that the quorum has lost, in a backup or on its disk, see
+    /// [SkippedEpochs#afterRollback].
     ///
-    /// @param nextProducerId that of the backup
+    /// @param nextProducerId that of the lost metadata
     /// @param wallMs         the time at `node`
     record SkipIds(int node, long nextProducerId, long wallMs) implements StoreCommand {}
 }

@@ -43,7 +43,7 @@ final class StoreRules {
                 FollowedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
             case StoreCommand.AdoptTopics(var source) ->
                 AdoptedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
-            case StoreCommand.SkipIds skip -> SkippedEpochs.afterNewerBackup(image, skip);
+            case StoreCommand.SkipIds skip -> SkippedEpochs.afterRollback(image, skip);
             case StoreCommand.CompleteRecovery(long clockMs) -> AdoptedTopics.complete(image, clockMs);
         };
         return new ControllerResult(records, new ControllerResponse.Done());

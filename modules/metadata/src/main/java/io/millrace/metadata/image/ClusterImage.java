@@ -248,6 +248,10 @@ public final class ClusterImage {
         return Optional.ofNullable(nodes.get(id));
     }
 
+    public boolean isOnlyVoter(int node) {
+        return properties.voters().equals(List.of(node));
+    }
+
     /// Whether a node is registered, or was removed.
     public boolean hasEverHadNode(int id) {
         return node(id).isPresent() || properties().removedNodes().contains(id);

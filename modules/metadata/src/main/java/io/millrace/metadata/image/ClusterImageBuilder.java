@@ -12,6 +12,7 @@ import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.Forked;
 import io.millrace.metadata.image.MetadataRecord.ImageHashed;
 import io.millrace.metadata.image.MetadataRecord.LinkRecord;
 import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
@@ -47,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +140,11 @@ final class ClusterImageBuilder {
                 removeFromTotals(id, partition, topic.partitions().set(partition, state));
                 addToTotals(id, partition, state);
             }
-            case EpochsSkipped skipped -> skipEpochs(skipped);
+            case EpochsSkipped skipped -> changePartitions(skipped::applyTo);
+            case Forked(var fork) -> {
+                if (fork.id() != properties.forkId()) changePartitions(fork.skip()::applyTo);
+                properties = properties.withFork(fork);
+            }
             case TopicDeleted(var id) -> deleteTopic(id);
             case TopicTombstone(var id) -> deletedIds.add(id);
             case ViewCreated(var view) -> createView(view);
@@ -199,11 +205,11 @@ final class ClusterImageBuilder {
         }
     }
 
-    private void skipEpochs(EpochsSkipped skipped) {
+    private void changePartitions(UnaryOperator<PartitionState> change) {
         for (var topic : build().topics())
             for (int i = 0; i < topic.partitions().size(); i++)
                 apply(new PartitionChanged(
-                        topic.id(), i, skipped.applyTo(topic.partitions().get(i))));
+                        topic.id(), i, change.apply(topic.partitions().get(i))));
     }
 
     private void addToTotals(Uuid topic, int partition, PartitionState state) {

@@ -83,7 +83,10 @@ public enum ClusterLevel {
 
     /// Nodes probe each other, and the controller demotes a sick node. Older releases know neither the probes nor a
     /// [Demotion].
-    DEMOTION(21);
+    DEMOTION(21),
+
+    /// The metadata has a [Fork] for each full outage, restore and recovery. Older releases cannot read it.
+    RECORDED_HISTORY(22);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -110,7 +113,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = DEMOTION;
+    public static final ClusterLevel NEWEST = RECORDED_HISTORY;
 
     private final short number;
 

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.Forked;
 import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
@@ -37,9 +38,6 @@ import java.util.TreeSet;
 /// Converts an image to the records that rebuild it: the content of a snapshot.
 final class ImageRecords {
 
-    /// Replaces the node that got the last block of producer ids, which an image does not contain.
-    private static final int NO_NODE = -1;
-
     private ImageRecords() {}
 
     /// Sorted, so that equal contents give equal records.
@@ -57,8 +55,10 @@ final class ImageRecords {
         var properties = image.properties();
         if (!properties.clusterId().isEmpty()) records.add(new ClusterCreated(properties.clusterId()));
         sorted(properties.features()).forEach((name, level) -> records.add(new FeatureLevelSet(name, level)));
+        // before the partitions, which have skipped their epochs already
+        properties.forks().forEach(fork -> records.add(new Forked(fork)));
         if (properties.nextProducerId() > 0)
-            records.add(new ProducerIdsAllocated(NO_NODE, properties.nextProducerId()));
+            records.add(new ProducerIdsAllocated(ProducerIdsAllocated.NO_NODE, properties.nextProducerId()));
         if (properties.nextNodeId() > 1) records.add(new NodeIdAllocated((int) (properties.nextNodeId() - 1)));
         if (!properties.voters().isEmpty()) records.add(new VotersChanged(properties.voters()));
         properties.removedNodes().forEach(id -> records.add(new NodeRemoved(id)));

@@ -60,6 +60,10 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /// The history forked, and every partition skipped leader epochs. With the id of the last fork, it only corrects
+    /// the cause. Needs [ClusterLevel#RECORDED_HISTORY].
+    record Forked(Fork fork) implements MetadataRecord {}
+
     /// A topic was deleted with its partitions and settings.
     record TopicDeleted(Uuid topic) implements MetadataRecord {}
 
@@ -128,7 +132,11 @@ public sealed interface MetadataRecord {
     ///
     /// @param node the node that got the block
     /// @param end  one past the last id
-    record ProducerIdsAllocated(int node, long end) implements MetadataRecord {}
+    record ProducerIdsAllocated(int node, long end) implements MetadataRecord {
+
+        /// For ids that are skipped, and in snapshots: an image does not contain the node.
+        public static final int NO_NODE = -1;
+    }
 
     /// @param level 0 disables the feature and removes it
     record FeatureLevelSet(String feature, short level) implements MetadataRecord {}

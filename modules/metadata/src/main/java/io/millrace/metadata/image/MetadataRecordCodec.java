@@ -12,6 +12,7 @@ import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.EpochsSkipped;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.Forked;
 import io.millrace.metadata.image.MetadataRecord.ImageHashed;
 import io.millrace.metadata.image.MetadataRecord.LinkRecord;
 import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
@@ -49,7 +50,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 41;
+    private static final int LAST_TYPE = 42;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -301,6 +302,10 @@ public final class MetadataRecordCodec {
                 out.number(minEpoch);
                 yield 41;
             }
+            case Forked(var fork) -> {
+                fork.write(out);
+                yield 42;
+            }
             case RecoveryIndexSet(long index) -> {
                 out.number(index);
                 yield 33;
@@ -388,6 +393,7 @@ public final class MetadataRecordCodec {
             case 34 -> new BackupAwaited(in.uuid(), in.flag());
             case 35, 36, 37, 38, 39, 40 -> LinkRecordCodec.readBody(type, in);
             case 41 -> new EpochsSkipped(in.number(), in.number());
+            case 42 -> new Forked(Fork.read(in));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

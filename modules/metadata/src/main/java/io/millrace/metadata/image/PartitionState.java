@@ -140,11 +140,6 @@ public record PartitionState(
         return !hasLeader() && verification.uncleanEpoch() == leaderEpoch;
     }
 
-    /// Whether leader epochs were skipped. Every other change raises the partition epoch at least as much.
-    public boolean hasSkippedSince(PartitionState before) {
-        return leaderEpoch - before.leaderEpoch > partitionEpoch - before.partitionEpoch;
-    }
-
     public boolean hasLeader() {
         return leader != NO_LEADER;
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
@@ -92,7 +93,7 @@ class AdoptedTopicsTest {
         assertEquals(NEW, cluster.image().remoteLogs().of(again));
         assertTrue(cluster.image().wasDeleted(ORDERS.topicId()));
         assertEquals(1, cluster.state("orders").leader());
-        assertTrue(cluster.state("orders").leaderEpoch() > RecoveredMetadata.EPOCH_GAP);
+        assertTrue(cluster.state("orders").leaderEpoch() > EpochGaps.RESTORE);
     }
 
     @Test

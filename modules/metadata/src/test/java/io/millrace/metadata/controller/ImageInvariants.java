@@ -9,7 +9,10 @@ import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.history.EpochGaps;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
@@ -56,7 +59,8 @@ final class ImageInvariants {
 
     private static boolean isRestartOfOnlyVoter(ClusterImage before, ClusterImage now) {
         return before.nodes().stream()
-                .filter(node -> SingleVoter.isOnlyVoter(before, node.id()))
+                .filter(node -> before.isOnlyVoter(node.id()) && before.nodes().size() > 1)
+                .filter(_ -> before.level().includes(ClusterLevel.VERIFIED_REPLICAS) && !History.isRecorded(before))
                 .anyMatch(voter -> now.node(voter.id())
                         .filter(node -> !node.incarnation().equals(voter.incarnation()))
                         .isPresent());
@@ -68,7 +72,7 @@ final class ImageInvariants {
                 state.inSync(),
                 state.eligibleLeaders(),
                 state.leader(),
-                state.leaderEpoch() - SkippedEpochs.MIN_EPOCH_GAP,
+                state.leaderEpoch() - EpochGaps.PARTIAL_START,
                 state.partitionEpoch() - 1,
                 state.move(),
                 state.verification());

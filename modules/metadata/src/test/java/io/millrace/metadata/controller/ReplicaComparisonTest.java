@@ -8,6 +8,7 @@ import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
@@ -220,7 +221,7 @@ class ReplicaComparisonTest {
         compare(Map.of(3, OLD), true);
 
         assertEquals(3, state().leader());
-        assertTrue(state().leaderEpoch() > SkippedEpochs.MIN_EPOCH_GAP);
+        assertTrue(state().leaderEpoch() > EpochGaps.PARTIAL_START);
     }
 
     @Test

@@ -8,6 +8,9 @@ import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.NewPartitions;
+import io.millrace.metadata.history.EpochGaps;
+import io.millrace.metadata.history.GuessedHistory;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
@@ -18,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// A quorum goes on from the image `common`, although an absent voter has the later entries of `lost`.
 class SkippedEpochsTest {
 
-    private final TestController lost = TestController.createWithNodes(1, 2, 3);
+    private final TestController lost = TestController.withoutForks(1, 2, 3);
     private final ClusterImage common;
 
     SkippedEpochsTest() {
@@ -41,7 +44,7 @@ class SkippedEpochsTest {
         lost.execute(new StoreCommand.SkipIds(2, used, 0));
 
         assertTrue(lost.image().properties().nextProducerId() > used);
-        assertTrue(lost.state("_schemas").leaderEpoch() >= RecoveredMetadata.EPOCH_GAP);
+        assertTrue(lost.state("_schemas").leaderEpoch() >= EpochGaps.RESTORE);
     }
 
     @Test
@@ -55,9 +58,9 @@ class SkippedEpochsTest {
 
     @Test
     void onlyANodeWithLostEntriesHasDiverged() {
-        assertTrue(SkippedEpochs.haveDiverged(lost.image(), skippedAt(common.index() + 1)));
-        assertFalse(SkippedEpochs.haveDiverged(common, skippedAt(common.index() + 1)));
-        assertFalse(SkippedEpochs.haveDiverged(lost.image(), common));
+        assertTrue(haveDiverged(lost.image(), skippedAt(common.index() + 1)));
+        assertFalse(haveDiverged(common, skippedAt(common.index() + 1)));
+        assertFalse(haveDiverged(lost.image(), common));
     }
 
     @Test
@@ -69,9 +72,9 @@ class SkippedEpochsTest {
                 PartitionState.ofReplicas(List.of(4)).asSuccessorOf(before));
         var moved = common.after(List.of(move), common.index() + 1);
 
-        assertTrue(SkippedEpochs.mayHaveLostReplica(moved, skippedAt(1_000), 4));
-        assertFalse(SkippedEpochs.mayHaveLostReplica(common, moved, 3));
-        assertFalse(SkippedEpochs.mayHaveLostReplica(common, skippedAt(1_000), 3));
+        var id = new PartitionId(move.topic(), 0);
+        assertTrue(new GuessedHistory(skippedAt(1_000)).mayHaveForgotten(id, move.state()));
+        assertFalse(new GuessedHistory(moved).mayHaveForgotten(id, before));
     }
 
     @Test
@@ -92,6 +95,10 @@ class SkippedEpochsTest {
     @Test
     void aLaterImageMustNotLackATopic() {
         lost.create("late", 2, 3);
-        assertTrue(SkippedEpochs.haveDiverged(lost.image(), skippedAt(1_000)));
+        assertTrue(haveDiverged(lost.image(), skippedAt(1_000)));
+    }
+
+    private static boolean haveDiverged(ClusterImage own, ClusterImage current) {
+        return History.of(current).hasDivergedFrom(own);
     }
 }

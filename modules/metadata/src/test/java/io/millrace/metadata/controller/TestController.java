@@ -18,8 +18,11 @@ import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
@@ -46,6 +49,16 @@ final class TestController {
     static TestController createWithNodes(int... ids) {
         var cluster = new TestController();
         cluster.execute(new CreateCluster("c"));
+        for (int id : ids) cluster.start(id, new Uuid(id, 1));
+        return cluster;
+    }
+
+    /// The same at the last released level without a recorded history.
+    static TestController withoutForks(int... ids) {
+        var cluster = new TestController();
+        cluster.apply(List.of(
+                new ClusterCreated("c"),
+                new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.LARGE_CLUSTERS.number())));
         for (int id : ids) cluster.start(id, new Uuid(id, 1));
         return cluster;
     }

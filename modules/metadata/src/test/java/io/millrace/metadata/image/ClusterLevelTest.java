@@ -42,6 +42,7 @@ class ClusterLevelTest {
         assertEquals(19, ClusterLevel.COMPLETE_CUTOVERS.number());
         assertEquals(20, ClusterLevel.LARGE_CLUSTERS.number());
         assertEquals(21, ClusterLevel.DEMOTION.number());
+        assertEquals(22, ClusterLevel.RECORDED_HISTORY.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

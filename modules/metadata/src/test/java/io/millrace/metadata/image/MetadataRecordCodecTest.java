@@ -185,6 +185,9 @@ class MetadataRecordCodecTest {
             Map.entry(new MetadataRecord.SharedProducerIdsUsed(3), "280101" + "06"),
             Map.entry(new MetadataRecord.RecoveryIndexSet(3), "21010106"),
             Map.entry(new MetadataRecord.EpochsSkipped(1, 3), "2901020206"),
+            Map.entry(
+                    new MetadataRecord.Forked(new Fork(1, 2, 3, 4, Fork.Cause.RESTORE, new Fork.Skip(6, 7, 8, 9))),
+                    "2a010902040608050c0e1012"),
             Map.entry(new MetadataRecord.BackupAwaited(ID, true), "2201110102030405060708111213141516171801"),
             Map.entry(
                     new DeadLetterSourcesSet(

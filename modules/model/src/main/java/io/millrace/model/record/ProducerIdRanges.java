@@ -24,6 +24,11 @@ public final class ProducerIdRanges {
         return Math.min(firstId(clusterId) + distance, RANGE_SIZE * OWN_RANGES);
     }
 
+    /// Moves a shared id into the range of a cluster. It is added, so a gap that was skipped is skipped there too.
+    public static long inOwnRange(String clusterId, long producerId) {
+        return isShared(producerId) ? firstId(clusterId) + producerId : producerId;
+    }
+
     public static boolean isShared(long producerId) {
         return producerId < RANGE_SIZE;
     }

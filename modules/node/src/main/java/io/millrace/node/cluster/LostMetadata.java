@@ -2,7 +2,8 @@ package io.millrace.node.cluster;
 
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.SkippedEpochs;
+import io.millrace.metadata.history.GuessedHistory;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.PartitionState;
@@ -57,9 +58,13 @@ public final class LostMetadata {
                     own.clusterId().isEmpty() && !current.properties().voters().contains(nodeId);
             if (saved.isEmpty()) requireVoters(own, current);
             boolean isLost = saved.isPresent()
-                    || own.index() > current.index()
-                    || SkippedEpochs.haveDiverged(own, current)
-                    || SkippedEpochs.mayHaveLostReplica(own, current, nodeId);
+                    || History.of(current).descendsFrom(own) == History.Ancestry.NO
+                    || partitions(own).entrySet().stream()
+                            .anyMatch(e -> e.getValue().replicas().contains(nodeId)
+                                    && current.partition(e.getKey())
+                                            .filter(now -> !isReliedOn(now))
+                                            .isPresent()
+                                    && new GuessedHistory(current).mayHaveForgotten(e.getKey(), e.getValue()));
             if (isLost && isOnlyVoter(own)) {
                 registration.reportLoss(unfinishedCopies(current));
                 // its epochs are also those of other records

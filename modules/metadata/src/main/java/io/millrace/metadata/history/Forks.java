@@ -1,0 +1,104 @@
+package io.millrace.metadata.history;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Fork;
+import io.millrace.metadata.image.Fork.Cause;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.Forked;
+import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
+import io.millrace.metadata.image.MetadataRecord.SharedProducerIdsUsed;
+import io.millrace.model.record.ProducerIdRanges;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The records with which a history forks.
+///
+/// Invariant: of two forks from the same metadata, the later skips further. For that, the first leader epoch and the
+/// first producer id advance with the wall clock, faster than a cluster uses them. So nothing that a running client
+/// remembers is issued again or goes back, even if all disks do.
+public final class Forks {
+
+    private static final int MS_PER_EPOCH = 500;
+    private static final int PRODUCER_IDS_PER_EPOCH = 5_000;
+
+    /// If the clock has gone back, the id of the fork chooses a gap of once to twice this size.
+    private static final int GAP_WITHOUT_CLOCK = 10_000;
+
+    private Forks() {}
+
+    /// The first fork of a cluster. It keeps what the guesses say about the time before.
+    public static Forked first(ClusterImage image, long nowMs) {
+        int highest = highestEpoch(image);
+        boolean isRestored = new GuessedHistory(image).isRestoredBetween(0, highest);
+        var skip = new Fork.Skip(nowMs, isRestored ? highest : 0, 0, nextOwnId(image));
+        var cause = isRestored ? Cause.RESTORE : Cause.BEGINNING;
+        return new Forked(new Fork(id(Fork.NO_ID, nowMs), 0, Fork.NO_ID, image.index(), cause, skip));
+    }
+
+    /// What the first controller after a full outage commits before anything else.
+    ///
+    /// @param cause  a restart or a partial start
+    /// @param random differs from that of any other start
+    public static List<MetadataRecord> afterOutage(ClusterImage image, Cause cause, long random, long nowMs) {
+        var last = RecordedHistory.lastFork(image).skip();
+        int base = cause.isLossy()
+                ? Math.max(last.minEpoch(), highestEpoch(image) + EpochGaps.PARTIAL_START)
+                : last.minEpoch();
+        long elapsed = nowMs >= last.wallMs()
+                ? nowMs / MS_PER_EPOCH - last.wallMs() / MS_PER_EPOCH
+                : GAP_WITHOUT_CLOCK + Math.floorMod(random, GAP_WITHOUT_CLOCK);
+        // a clock that is wrong by decades leaves epochs for later forks
+        int gap = Math.clamp((Fork.Skip.MAX_EPOCH - base) / 4, 0, Math.clamp(elapsed, 0, Integer.MAX_VALUE));
+        long firstId = Math.max(
+                nextOwnId(image) + PRODUCER_IDS_PER_EPOCH,
+                last.firstProducerId() + (long) gap * PRODUCER_IDS_PER_EPOCH);
+        var records = new ArrayList<MetadataRecord>();
+        long usedIds = image.properties().nextProducerId();
+        if (usedIds > 0 && ProducerIdRanges.isShared(usedIds)) records.add(new SharedProducerIdsUsed(usedIds));
+        records.add(new ProducerIdsAllocated(ProducerIdsAllocated.NO_NODE, firstId));
+        records.add(child(image, random, cause, new Fork.Skip(nowMs, base, gap, firstId)));
+        return records;
+    }
+
+    /// Adds the fork to the metadata of a restore or a recovery, unless its feature level has no forks. The time since
+    /// the last fork is skipped when the new quorum starts.
+    ///
+    /// @param next   made of `parent`
+    /// @param random differs from that of any other restore or recovery of `parent`
+    public static ClusterImage addTo(ClusterImage next, ClusterImage parent, Cause cause, long random) {
+        if (!History.isRecorded(parent)) return next;
+        var last = RecordedHistory.lastFork(parent).skip();
+        var skip = new Fork.Skip(last.wallMs(), Math.max(last.minEpoch(), highestEpoch(next)), 0, nextOwnId(next));
+        return next.after(List.of(child(parent, random, cause, skip)), next.index());
+    }
+
+    /// Corrects the cause of the last fork if that has looked like an ordinary restart.
+    public static List<MetadataRecord> markLossy(ClusterImage image, Cause cause) {
+        if (!History.isRecorded(image)) return List.of();
+        var last = RecordedHistory.lastFork(image);
+        if (last.cause().isLossy()) return List.of();
+        return List.of(new Forked(new Fork(last.id(), last.number(), last.parent(), last.index(), cause, last.skip())));
+    }
+
+    private static Forked child(ClusterImage parent, long random, Cause cause, Fork.Skip skip) {
+        var last = RecordedHistory.lastFork(parent);
+        return new Forked(new Fork(id(last.id(), random), last.number() + 1, last.id(), parent.index(), cause, skip));
+    }
+
+    /// Odd, and so never [Fork#NO_ID].
+    private static long id(long parent, long random) {
+        return (parent * 31 + random) * 2 + 1;
+    }
+
+    private static long nextOwnId(ClusterImage image) {
+        return ProducerIdRanges.inOwnRange(image.clusterId(), image.properties().nextProducerId());
+    }
+
+    private static int highestEpoch(ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToInt(state -> Math.min(state.leaderEpoch(), Fork.Skip.MAX_EPOCH))
+                .max()
+                .orElse(0);
+    }
+}
