@@ -36,7 +36,7 @@ record NodeFiles(NodeConfig config, NodeIdentity identity, LocalDisk disk) {
 
     RecoveryFiles openRecoveryFiles() throws StartupException, InterruptedException {
         try {
-            return RecoveryFiles.open(config.dataDir(), identity);
+            return RecoveryFiles.open(disk, config.dataDir(), identity);
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.dataDir(), e);
         }

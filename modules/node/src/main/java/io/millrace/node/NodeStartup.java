@@ -31,8 +31,6 @@ import io.millrace.node.cluster.ClusterPeers;
 import io.millrace.node.cluster.DemotionMetrics;
 import io.millrace.node.cluster.IsrMetrics;
 import io.millrace.node.cluster.JoinOptions;
-import io.millrace.node.cluster.LogDirectoryReports;
-import io.millrace.node.cluster.LostMetadata;
 import io.millrace.node.cluster.NodeCredentials;
 import io.millrace.node.cluster.NodeRegistration;
 import io.millrace.node.cluster.PeerNetwork;
@@ -240,8 +238,7 @@ final class NodeStartup {
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
         var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
-        var lostMetadata = new LostMetadata(recoveryFiles, quorum, config.nodeId());
-        resources.push(lostMetadata::saveIfDiverged);
+        resources.push(() -> recoveryFiles.saveIfDiverged(quorum, quorum.image()));
         var recovery = new RecoveryParticipant(
                 recoveryFiles,
                 quorum,
@@ -269,10 +266,9 @@ final class NodeStartup {
                 recovered::isDone);
         resources.push(registration::fence);
         local.files().markRegistered(logDirectories);
-        lostMetadata.checkReplicas(logDirectories, registration);
-        resources.push(new MetadataCopier(recovery, loops.control(), clock)).start();
         LogDirUsage.warnOfMissingDisks(logDirectories, quorum.image());
-        LogDirectoryReports.send(logDirectories, registration);
+        registration.checkReplicas(recoveryFiles, logDirectories);
+        resources.push(new MetadataCopier(recovery, loops.control(), clock)).start();
         var configs = new EffectiveConfig(config.nodeId(), config.layers());
         ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);
         IsrMetrics.start(quorum, loops.control(), config.nodeId(), metrics);

@@ -6,8 +6,10 @@ import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -19,6 +21,7 @@ public final class StrayDirectories {
 
     static final String SUFFIX = "-stray";
     private static final long RECOUNT_INTERVAL_MS = 60_000;
+    private static final int COPY_BYTES = 1 << 20;
     private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
 
     private final LogDirContext logDir;
@@ -51,10 +54,41 @@ public final class StrayDirectories {
     /// Creates a stray directory for a partition, unless it exists.
     ///
     /// @param id distinguishes it from other stray directories of the partition
-    public Path create(PartitionName name, String id) throws IOException {
+    private Path create(PartitionName name, String id) throws IOException {
         var stray = pathOf(name, id);
         logDir.disk().createDirectories(stray);
         return onCreated(stray);
+    }
+
+    /// Copies the segments of a closed log to a stray directory. Empty if the disk has no space for that.
+    ///
+    /// @param id the same if an interrupted copy is repeated
+    public Optional<Path> copy(PartitionName name, String id) throws IOException {
+        var disk = logDir.disk();
+        var dir = logDir.path().resolve(name.directoryName());
+        var stray = create(name, id);
+        var segments = disk.list(dir).stream()
+                .filter(file -> file.endsWith(LogFileNames.LOG_SUFFIX))
+                .toList();
+        long missingBytes = 0;
+        for (var file : disk.list(stray)) missingBytes -= disk.sizeBytes(stray.resolve(file));
+        for (var file : segments) missingBytes += disk.sizeBytes(dir.resolve(file));
+        if (missingBytes > disk.freeBytes(dir)) return Optional.empty();
+        var buffer = ByteBuffer.allocate(COPY_BYTES);
+        for (var file : segments) {
+            try (var from = disk.openToRead(dir.resolve(file));
+                    var to = disk.openToAppend(stray.resolve(file))) {
+                to.truncate(0);
+                for (long position = 0; position < from.sizeBytes(); position += COPY_BYTES) {
+                    from.readFully(
+                            buffer.clear().limit((int) Math.min(COPY_BYTES, from.sizeBytes() - position)), position);
+                    to.append(new ByteBuffer[] {buffer.flip()}, 1);
+                }
+                to.sync();
+            }
+        }
+        disk.syncDirectory(stray);
+        return Optional.of(stray);
     }
 
     /// Turns the whole directory of a partition into a stray directory.

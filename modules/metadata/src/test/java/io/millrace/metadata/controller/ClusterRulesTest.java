@@ -16,6 +16,7 @@ import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ImageMismatchException;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.model.record.ProducerIdRanges;
 import java.time.Instant;
@@ -66,9 +67,10 @@ class ClusterRulesTest {
     }
 
     @Test
-    void theOnlyVoterGivesOutOtherProducerIdsFromTheSameImageLater() {
+    void withoutForksTheSameImageGivesOutOtherProducerIdsLater() {
         cluster.execute(new CreateCluster("one"));
-        cluster.execute(new SetVoters(List.of(1)));
+        cluster.apply(List.of(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.LARGE_CLUSTERS.number())));
+        cluster.execute(new SetVoters(List.of(1, 2, 3)));
         long nowMs = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
         var command = new AllocateProducerIds(1);
 

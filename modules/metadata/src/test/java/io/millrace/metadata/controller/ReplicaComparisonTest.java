@@ -214,7 +214,8 @@ class ReplicaComparisonTest {
     }
 
     @Test
-    void theOnlyVoterSkipsTheEpochsThatAnAbsentReplicaMayKnow() {
+    void withoutForksTheOnlyVoterSkipsTheEpochsThatAnAbsentReplicaMayKnow() {
+        cluster.apply(List.of(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.LARGE_CLUSTERS.number())));
         cluster.execute(new SetVoters(List.of(3)));
         restart(3);
 

@@ -1,38 +1,29 @@
 package io.millrace.node.cluster;
 
+import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.NodeCommand;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
-import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
-import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.LogDirStatus;
-import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.startup.BlockingLoopCall;
+import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -51,9 +42,6 @@ public final class NodeRegistration {
     /// For how long this node still responds with the new leaders after it has handed over its partitions. Clients
     /// then switch at once. A client whose connection is closed first waits, and then has to refresh its metadata.
     private static final Duration REDIRECT_PERIOD = Duration.ofMillis(300);
-
-    /// A command has a limited size.
-    private static final int MAX_REPORTED_TOGETHER = 10_000;
 
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -144,55 +132,16 @@ public final class NodeRegistration {
         }
     }
 
-    /// Reports replicas whose records are gone. Returns when this node is neither in their ISR nor an eligible
-    /// leader.
-    ///
-    /// @return the partition epochs in which partitions lost their last complete replica with that
-    public Map<PartitionId, Integer> reportLoss(List<PartitionId> partitions)
+    /// Runs the [StartSteps]. Returns when the logs may be opened.
+    public void checkReplicas(RecoveryFiles files, LogDirectories directories)
             throws StartupException, InterruptedException {
-        var before = quorum.image();
-        var lastComplete = new HashMap<PartitionId, Integer>();
-        for (var part : inParts(partitions)) {
-            var command = new ReportLostReplicas(nodeId, incarnation, part);
-            if (!(submitReport(command) instanceof IsrAltered(var results))) continue;
-            for (var result : results) {
-                var state = result.state();
-                if (state != null && wasLastComplete(before, result.partition(), state))
-                    lastComplete.put(result.partition(), state.partitionEpoch());
-            }
+        try {
+            var steps = new StartSteps(nodeId, incarnation, files, directories, quorum.image());
+            for (var report = steps.advance(); report.isPresent(); report = steps.advance())
+                steps.onReported(quorum.image(), submitReport(report.get()));
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(directories.main().dir(), e);
         }
-        return lastComplete;
-    }
-
-    /// Whether this node had all committed records of a partition, and no other live node did. The report must be the
-    /// only change since `before`.
-    private boolean wasLastComplete(ClusterImage before, PartitionId partition, PartitionState after) {
-        return !after.hasLeader()
-                && before.partition(partition)
-                        .filter(state -> state.partitionEpoch() + 1 == after.partitionEpoch())
-                        .filter(state -> state.inSync().contains(nodeId)
-                                || state.eligibleLeaders().contains(nodeId))
-                        .isPresent();
-    }
-
-    /// Reports replicas whose log directory is there again.
-    ///
-    /// @param epochs what [#reportLoss] returned for them
-    public void reportReturn(Map<PartitionId, Integer> epochs) throws StartupException, InterruptedException {
-        var replicas = new ArrayList<ReturnedReplica>();
-        epochs.forEach((partition, epoch) -> replicas.add(new ReturnedReplica(partition, epoch)));
-        for (var part : inParts(replicas)) submitReport(new ReportReturnedReplicas(nodeId, incarnation, part));
-    }
-
-    /// Reports leader epochs that the quorum has forgotten, so that it does not use them again.
-    public void reportEpochs(List<DisputedEpoch> epochs) throws StartupException, InterruptedException {
-        for (var part : inParts(epochs)) submitReport(new RequestComparison(part));
-    }
-
-    private static <T> List<List<T>> inParts(List<T> items) {
-        return items.stream()
-                .gather(Gatherers.windowFixed(MAX_REPORTED_TOGETHER))
-                .toList();
     }
 
     private ControllerResponse submitReport(ControllerCommand command) throws StartupException, InterruptedException {

@@ -1,17 +1,17 @@
 package io.millrace.node.recovery;
 
-import io.millrace.certificate.SecretFile;
+import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.Disk;
 import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.quorum.OfflineMetadataLog;
+import io.millrace.quorum.Quorum;
 import io.millrace.quorum.ratis.RatisLogFiles;
 import io.millrace.quorum.ratis.RatisMetadataLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +34,7 @@ public final class RecoveryFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryFiles.class);
 
+    private final Disk disk;
     private final Path dataDir;
     private final NodeIdentity identity;
     private final Generation running;
@@ -48,7 +49,8 @@ public final class RecoveryFiles {
     /// The index of the image in the copy, 0 without one of this generation; -1 until the file has been read.
     private long copiedIndex = -1;
 
-    private RecoveryFiles(Path dataDir, NodeIdentity identity, Generation generation) {
+    private RecoveryFiles(Disk disk, Path dataDir, NodeIdentity identity, Generation generation) {
+        this.disk = disk;
         this.dataDir = dataDir;
         this.identity = identity;
         this.running = generation;
@@ -60,21 +62,26 @@ public final class RecoveryFiles {
     }
 
     /// Completes a change of the generation. Called with the data directory locked, before the Raft log is opened.
-    public static RecoveryFiles open(Path dataDir, NodeIdentity identity) throws IOException, InterruptedException {
-        var files = new RecoveryFiles(dataDir, identity, Generation.read(new LocalDisk(), dataDir));
+    public static RecoveryFiles open(Disk disk, Path dataDir, NodeIdentity identity)
+            throws IOException, InterruptedException {
+        var files = new RecoveryFiles(disk, dataDir, identity, Generation.read(disk, dataDir));
         if (files.running.number() > 0 && !files.log().exist()) {
             files.setOldLogAside();
-            if (files.running.voter() == identity.nodeId() && Files.exists(files.recoveredFile)) files.createLog();
+            if (files.running.voter() == identity.nodeId() && disk.exists(files.recoveredFile)) files.createLog();
         }
         // the log must not be made a second time, after it has been used
-        if (Files.deleteIfExists(files.recoveredFile)) files.syncNames();
+        if (disk.exists(files.recoveredFile)) {
+            disk.delete(files.recoveredFile);
+            files.syncNames();
+        }
         return files;
     }
 
     /// The newest metadata in a directory; the empty image if it has none. Writes nothing, and needs no lock.
     static ClusterImage readImage(Path dataDir, NodeIdentity identity) throws IOException {
-        var files = new RecoveryFiles(dataDir, identity, Generation.read(new LocalDisk(), dataDir));
-        if (Files.notExists(files.logDir) && Files.notExists(files.copyFile)) return ClusterImage.EMPTY;
+        var disk = new LocalDisk();
+        var files = new RecoveryFiles(disk, dataDir, identity, Generation.read(disk, dataDir));
+        if (!disk.exists(files.logDir) && !disk.exists(files.copyFile)) return ClusterImage.EMPTY;
         return SurvivingMetadata.newest(files.readAll(ClusterImage.EMPTY))
                 .orElseThrow(() -> new IOException("its metadata cannot be read"))
                 .image();
@@ -85,16 +92,16 @@ public final class RecoveryFiles {
     }
 
     private void setOldLogAside() throws IOException {
-        if (!Files.exists(logDir)) return;
+        if (!disk.exists(logDir)) return;
         var backup = dataDir.resolve("metadata.before-recovery");
-        if (Files.exists(backup)) new LocalDisk().deleteTree(backup);
-        Files.move(logDir, backup, StandardCopyOption.ATOMIC_MOVE);
+        disk.deleteTree(backup);
+        disk.rename(logDir, backup);
         syncNames();
         LOG.info("the metadata log from before {} is in {} now, and can be deleted", running, backup);
     }
 
     private void createLog() throws IOException, InterruptedException {
-        var recovered = SurvivingMetadata.decode(Files.readAllBytes(recoveredFile));
+        var recovered = read(recoveredFile);
         if (recovered.generation() != running.number()) return;
         createLog(dataDir, running.qualify(identity.clusterId()), identity.nodeId(), recovered.image());
     }
@@ -104,15 +111,21 @@ public final class RecoveryFiles {
     /// @param groupId the cluster id, qualified with its [Generation]
     public static void createLog(Path dataDir, String groupId, int nodeId, ClusterImage image)
             throws IOException, InterruptedException {
+        var disk = new LocalDisk();
         var unfinished = dataDir.resolve("metadata.tmp");
-        if (Files.exists(unfinished)) new LocalDisk().deleteTree(unfinished);
+        disk.deleteTree(unfinished);
         OfflineMetadataLog.create(new RatisMetadataLog(unfinished, groupId, nodeId), image);
-        Files.move(unfinished, dataDir.resolve(DataDirSetup.METADATA_DIR), StandardCopyOption.ATOMIC_MOVE);
-        new LocalDisk().syncDirectory(dataDir);
+        disk.rename(unfinished, dataDir.resolve(DataDirSetup.METADATA_DIR));
+        disk.syncDirectory(dataDir);
+    }
+
+    private SurvivingMetadata read(Path file) throws IOException {
+        return SurvivingMetadata.decode(
+                AtomicTextFile.readBytes(disk, file, Integer.MAX_VALUE).array());
     }
 
     private void syncNames() throws IOException {
-        new LocalDisk().syncDirectory(dataDir);
+        disk.syncDirectory(dataDir);
     }
 
     /// The generation that this node was started in.
@@ -143,10 +156,11 @@ public final class RecoveryFiles {
         if (next.number() <= stored.number()) return false;
         // if the new quorum never begins, the next recovery needs this
         var newest = SurvivingMetadata.newest(readAll(current));
-        if (newest.isPresent()) SecretFile.write(copyFile, newest.get().encode());
+        if (newest.isPresent())
+            AtomicTextFile.replacePrivate(disk, copyFile, newest.get().encode());
         if (recovered.isPresent())
-            SecretFile.write(recoveredFile, recovered.get().encode());
-        next.write(new LocalDisk(), dataDir);
+            AtomicTextFile.replacePrivate(disk, recoveredFile, recovered.get().encode());
+        next.write(disk, dataDir);
         stored = next;
         return true;
     }
@@ -169,9 +183,9 @@ public final class RecoveryFiles {
     }
 
     private Optional<SurvivingMetadata> readCopy() {
-        if (!Files.exists(copyFile)) return Optional.empty();
+        if (!disk.exists(copyFile)) return Optional.empty();
         try {
-            return Optional.of(SurvivingMetadata.decode(Files.readAllBytes(copyFile)));
+            return Optional.of(read(copyFile));
         } catch (IOException e) {
             LOG.warn("{} is of no use for a recovery", copyFile, e);
             return Optional.empty();
@@ -188,19 +202,28 @@ public final class RecoveryFiles {
         return image;
     }
 
-    /// Stores the metadata of this node's Raft log, or else `current`, unless an earlier loss is still unchecked.
-    public synchronized void saveLost(ClusterImage current) throws IOException {
-        if (Files.exists(lostFile)) return;
-        var image = log().exist() ? OfflineMetadataLog.read(log()).image() : current;
-        SecretFile.write(
-                lostFile, SurvivingMetadata.committed(running, image, 0).encode());
+    /// Stores the metadata of a node that has diverged, unless an earlier loss is still unchecked. Called before the
+    /// quorum is closed, which sets a diverged Raft log aside.
+    ///
+    /// @param inMemory is stored if the disk has no Raft log
+    public synchronized void saveIfDiverged(Quorum quorum, ClusterImage inMemory) throws IOException {
+        if (!quorum.diverged().isDone()) return;
+        if (!disk.exists(lostFile)) {
+            var image = disk.exists(logDir) && log().exist()
+                    ? OfflineMetadataLog.read(log()).image()
+                    : inMemory;
+            AtomicTextFile.replacePrivate(
+                    disk,
+                    lostFile,
+                    SurvivingMetadata.committed(running, image, 0).encode());
+        }
+        quorum.releaseDivergedLog();
     }
 
     public synchronized Optional<ClusterImage> readLost() throws IOException {
-        if (!Files.exists(lostFile)) return Optional.empty();
+        if (!disk.exists(lostFile)) return Optional.empty();
         try {
-            return Optional.of(
-                    SurvivingMetadata.decode(Files.readAllBytes(lostFile)).image());
+            return Optional.of(read(lostFile).image());
         } catch (IOException e) {
             throw new IOException("""
                     %s cannot be read. Keep the data directory, which may have the only copies of some records, and \
@@ -211,7 +234,7 @@ public final class RecoveryFiles {
     /// Deletes all metadata that the quorum has lost, also the copy: it may be ahead of the quorum.
     public synchronized void deleteLost() throws IOException {
         deleteCopy();
-        Files.deleteIfExists(lostFile);
+        disk.delete(lostFile);
         syncNames();
     }
 
@@ -219,15 +242,17 @@ public final class RecoveryFiles {
     synchronized void updateCopy(ClusterImage image, long nowMs) throws IOException {
         if (copiedIndex < 0) copiedImage();
         if (hasChanged() || image.index() <= copiedIndex) return;
-        SecretFile.write(
-                copyFile, SurvivingMetadata.committed(running, image, nowMs).encode());
+        AtomicTextFile.replacePrivate(
+                disk,
+                copyFile,
+                SurvivingMetadata.committed(running, image, nowMs).encode());
         copiedIndex = image.index();
     }
 
     /// Deletes the copy, because the Raft log of this node has the metadata.
     synchronized void deleteCopy() throws IOException {
         if (hasChanged()) return;
-        Files.deleteIfExists(copyFile);
+        disk.delete(copyFile);
         copiedIndex = 0;
     }
 }

@@ -112,7 +112,7 @@ class FormerVoterTest {
     }
 
     private GenerationWatch startFormerVoter() throws Exception {
-        var files = RecoveryFiles.open(dataDir(1), new NodeIdentity(CLUSTER, 1));
+        var files = RecoveryFiles.open(new LocalDisk(), dataDir(1), new NodeIdentity(CLUSTER, 1));
         var node = start(1, new Origin.Joined(survivor));
         var participant = new RecoveryParticipant(files, node.quorum(), Thread::startVirtualThread, mustRestart);
         var watch = resources.push(node.network().serveRecoveries(participant, loops, key));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import java.io.IOException;
@@ -28,7 +29,7 @@ class RecoveryFilesTest {
     }
 
     private RecoveryFiles open() throws IOException, InterruptedException {
-        return RecoveryFiles.open(dir, new NodeIdentity("one", 1));
+        return RecoveryFiles.open(new LocalDisk(), dir, new NodeIdentity("one", 1));
     }
 
     private Optional<SurvivingMetadata> newest() throws IOException, InterruptedException {

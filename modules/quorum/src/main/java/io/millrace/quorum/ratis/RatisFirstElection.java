@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.SkippedTerms;
 import java.time.Duration;
 import java.util.List;
@@ -8,31 +9,27 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a voter that has had no leader since its start wait for the pre-votes of all voters. A majority proves
-/// nothing if one of its disks is restored from a snapshot, whereas a unanimous vote elects the best of all logs.
-/// After the waiting time a majority is enough, with [SkippedTerms].
+/// Applies the rule of [FirstElection] to the pre-votes that Ratis gets.
 ///
 /// The threads of Ratis and of [RatisStorage] share the lock.
 final class RatisFirstElection {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisFirstElection.class);
 
-    private final Duration wait;
+    private final FirstElection rule;
     private final Supplier<List<Integer>> voters;
 
     /// The other voters whose latest pre-vote was for this voter.
     private final Set<Integer> supporters = new TreeSet<>();
 
-    private @Nullable Long majoritySinceNs;
     private boolean hasHadLeader;
 
     /// @param voters the current voters, including this node; empty if unknown
     RatisFirstElection(Duration wait, Supplier<List<Integer>> voters) {
-        this.wait = wait;
+        this.rule = new FirstElection(wait);
         this.voters = voters;
     }
 
@@ -53,22 +50,18 @@ final class RatisFirstElection {
                 return response;
             }
             supporters.add(node);
-            int votes = supporters.size() + 1;
-            if (voterCount == 0) return refusal(response, response.getTerm());
-            if (votes >= voterCount) return response;
-            if (votes <= voterCount / 2 || !hasWaited()) return refusal(response, response.getTerm());
-            if (SkippedTerms.areBetween(request.getCandidateLastEntry().getTerm(), term)) return response;
-            LOG.warn("electing a controller with nodes {} only: the other voters have not started in time", supporters);
-            return refusal(response, SkippedTerms.after(term, System.currentTimeMillis()));
+            long lastTerm = request.getCandidateLastEntry().getTerm();
+            return switch (rule.onVotes(supporters.size() + 1, voterCount, lastTerm, term, System.nanoTime())) {
+                case ELECT -> response;
+                case WAIT -> refusal(response, response.getTerm());
+                case SKIP_TERMS -> {
+                    LOG.warn(
+                            "electing a controller with nodes {} only: the other voters have not started in time",
+                            supporters);
+                    yield refusal(response, SkippedTerms.after(term, System.currentTimeMillis()));
+                }
+            };
         }
-    }
-
-    private boolean hasWaited() {
-        if (majoritySinceNs == null) {
-            majoritySinceNs = System.nanoTime();
-            LOG.info("the first election waits for the other voters, for up to {} ms", wait.toMillis());
-        }
-        return Duration.ofNanos(System.nanoTime() - majoritySinceNs).compareTo(wait) >= 0;
     }
 
     private static RequestVoteReplyProto refusal(RequestVoteReplyProto response, long term) {
