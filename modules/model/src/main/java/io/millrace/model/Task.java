@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,30 @@ public final class Task<T> {
             action.accept(value);
             return value;
         });
+    }
+
+    /// Fails unless the value meets `condition`.
+    public Task<T> require(Predicate<? super T> condition, Failure.Kind kind, String message) {
+        return then(value -> condition.test(value) ? of(value) : failed(kind, message));
+    }
+
+    /// Starts `fallback` when this task has failed.
+    public Task<T> recover(Function<Failure, Task<T>> fallback) {
+        return handle(outcome -> outcome instanceof Result.Failed<T>(var failure) ? fallback.apply(failure) : this);
+    }
+
+    /// Passes a failure to `action`, before any later step runs.
+    public Task<T> onFailure(Consumer<Failure> action) {
+        thenAccept(outcome -> {
+            if (outcome instanceof Result.Failed<T>(var failure)) action.accept(failure);
+        });
+        return this;
+    }
+
+    /// Runs `action` after a success or a failure, before any later step.
+    public Task<T> andFinally(Runnable action) {
+        thenAccept(_ -> action.run());
+        return this;
     }
 
     /// Starts `next` when this task has succeeded or failed.

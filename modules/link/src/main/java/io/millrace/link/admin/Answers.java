@@ -52,8 +52,8 @@ final class Answers {
         if (opened instanceof Result.Failed<?> failure) return invalid(failure.problem());
         return Sources.use(opened, question)
                 .result()
-                .flatMap(reply -> reply instanceof Result.Success<T> answer
-                        ? next.apply(answer.value())
+                .flatMap(reply -> reply instanceof Result.Success<T>(var answer)
+                        ? next.apply(answer)
                         : failed(Errors.BROKER_NOT_AVAILABLE, reply.problem()));
     }
 }

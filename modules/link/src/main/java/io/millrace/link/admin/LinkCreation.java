@@ -144,11 +144,9 @@ final class LinkCreation {
         return Sources.use(
                         open(altered, config),
                         source -> StartOffsets.resolve(source, altered, resolved, cluster.image()))
-                .result()
-                .map(reply -> {
-                    if (reply instanceof Result.Success<Link> found)
-                        return found.value().starts();
-                    LOG.warn("link {} copies further topics from their beginning: {}", link.name(), reply.problem());
+                .map(Link::starts)
+                .orElse(failure -> {
+                    LOG.warn("link {} copies further topics from their beginning: {}", link.name(), failure.message());
                     return altered.starts();
                 });
     }
@@ -179,13 +177,10 @@ final class LinkCreation {
         return Answers.after(cluster.submit(new LinkCommand.DeleteLink(link.id())), () -> {
             if (!link.spec().isBridge())
                 Sources.use(sources.open(link, cluster.loop()), source -> new LinkSync(cluster, source).release(link))
-                        .thenAccept(reply -> {
-                            if (reply instanceof Result.Failed<?> failure)
-                                LOG.warn(
-                                        "link {} is deleted, but its source was not told: {}. If that is Millrace, `millrace link unfence` there ends the wait for this link",
-                                        link.name(),
-                                        failure.problem());
-                        });
+                        .onFailure(failure -> LOG.warn(
+                                "link {} is deleted, but its source was not told: {}. If that is Millrace, `millrace link unfence` there ends the wait for this link",
+                                link.name(),
+                                failure.message()));
             return Promise.completed(new LinkAnswer.Done());
         });
     }

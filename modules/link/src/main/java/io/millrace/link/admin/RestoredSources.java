@@ -1,7 +1,6 @@
 package io.millrace.link.admin;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.SourceMetadata;
 import io.millrace.link.cluster.Sources;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.ClusterLevel;
@@ -11,6 +10,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.SourceConfig;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -35,17 +35,11 @@ record RestoredSources(LocalCluster cluster, Sources sources) {
         var opened = sources.open(link.spec().from(), "", config, cluster.loop());
         return Sources.use(opened, source -> {
                     var timeout = cluster.loop().schedule(TIMEOUT_NS, source::close);
-                    var metadata = source.metadata(null);
-                    metadata.thenAccept(_ -> timeout.cancel());
-                    return metadata;
+                    return source.metadata(null).andFinally(timeout::cancel);
                 })
-                .result()
-                .map(reply -> reply instanceof Result.Success<SourceMetadata> found
-                                && origins.stream()
-                                        .anyMatch(origin ->
-                                                found.value().find(origin).isPresent())
-                        ? found.value().clusterId()
-                        : known);
+                .map(found ->
+                        origins.stream().map(found::find).anyMatch(Optional::isPresent) ? found.clusterId() : known)
+                .orElse(_ -> known);
     }
 
     /// Gives the link the cluster that [#identify] finds, and goes on with `next`.

@@ -8,7 +8,6 @@ import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
@@ -52,14 +51,13 @@ final class StartOffsets {
     /// A topic that does not answer holds up no other topic.
     private static Task<List<Map.Entry<String, Link.Start>>> findOrSkip(
             SourceCluster source, Link link, List<SourceMetadata.SourceTopic> topics) {
-        return find(source, topics, link.spec().startMs()).handle(reply -> {
-            if (reply instanceof Result.Success) return Task.completed(reply);
+        return find(source, topics, link.spec().startMs()).recover(failure -> {
             if (topics.size() > 1) return Task.flatCollect(topics, topic -> findOrSkip(source, link, List.of(topic)));
             LOG.warn(
                     "link {} copies {} from its beginning: {}",
                     link.name(),
                     topics.getFirst().name(),
-                    reply.problem());
+                    failure.message());
             return Task.of(List.of());
         });
     }

@@ -59,14 +59,11 @@ final class Verifications {
         if (!(opened instanceof Result.Success<SourceCluster> source)) return Answers.invalid(opened.problem());
         return new Verification(cluster, source.value(), mirror, request.partition())
                 .step(request.offset())
-                .result()
-                .map(reply -> {
+                .andFinally(() -> {
                     closeIdle(link);
                     idle.put(link, new Idle(source.value(), cluster.loop().schedule(IDLE_NS, () -> closeIdle(link))));
-                    return reply instanceof Result.Success<LinkAnswer> answer
-                            ? answer.value()
-                            : new LinkAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, reply.problem());
-                });
+                })
+                .orElse(failure -> new LinkAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, failure.message()));
     }
 
     private Optional<SourceCluster> take(Link link) {

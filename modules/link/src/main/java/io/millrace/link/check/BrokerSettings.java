@@ -16,7 +16,6 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Compares the settings of brokers that clients depend on. A link copies none of them.
@@ -75,9 +74,7 @@ final class BrokerSettings {
                         .setResourceType((byte) ConfigResource.Kind.BROKER.code())
                         .setResourceName(Integer.toString(node))
                         .setConfigurationKeys(null)));
-        return brokers.send(
-                        node,
-                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class))
+        return brokers.send(node, Call.of(request, 1, 4, DescribeConfigsResponseData.class))
                 .then(response -> {
                     var result = response.results().getFirst();
                     return switch (Errors.forCode(result.errorCode())) {

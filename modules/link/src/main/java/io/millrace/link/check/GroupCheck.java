@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Finds the groups that would not go on here from their offsets at the source.
@@ -36,8 +35,7 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
     private Task<List<Difference>> hiddenGroups() {
         var probes = LinkCheck.probes(link.spec().groups());
         var request = new DescribeGroupsRequestData().setGroups(List.copyOf(probes.keySet()));
-        return source.sendToAny(
-                        new Call<>(ApiKeys.DESCRIBE_GROUPS, 0, 5, _ -> request, DescribeGroupsResponseData.class))
+        return source.sendToAny(Call.of(request, 0, 5, DescribeGroupsResponseData.class))
                 .map(response -> response.groups().stream()
                         .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
                         .map(group -> new Difference(
@@ -76,12 +74,9 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
                                     .collect(Collectors.toMap(GroupOffset::partition, GroupOffset::offset));
                             return own.stream()
                                     .filter(offset -> offset.isOwn() || here.isShareGroup())
-                                    .flatMap(
-                                            offset -> compare(
-                                                    here,
-                                                    offset,
-                                                    atSource.getOrDefault(offset.partition(), offset.offset()))
-                                                    .stream())
+                                    .map(offset -> compare(
+                                            here, offset, atSource.getOrDefault(offset.partition(), offset.offset())))
+                                    .flatMap(Optional::stream)
                                     .limit(1)
                                     .toList();
                         }));

@@ -41,8 +41,7 @@ public final class GroupRequests {
 
     /// The groups that one broker coordinates.
     public static Task<List<ListedGroup>> list(Brokers brokers, int node) {
-        var call =
-                new Call<>(ApiKeys.LIST_GROUPS, 0, 5, _ -> new ListGroupsRequestData(), ListGroupsResponseData.class);
+        var call = Call.of(new ListGroupsRequestData(), 0, 5, ListGroupsResponseData.class);
         return brokers.send(node, call).then(response -> {
             if (response.errorCode() != 0)
                 return Task.failed(
@@ -86,11 +85,10 @@ public final class GroupRequests {
 
     public static Task<Boolean> hasMembers(Brokers brokers, ListedGroup group) {
         if (!group.state().isEmpty()) return Task.of(isActive(group));
-        var call = new Call<>(
-                ApiKeys.DESCRIBE_GROUPS,
+        var call = Call.of(
+                new DescribeGroupsRequestData().setGroups(List.of(group.name())),
                 0,
                 5,
-                _ -> new DescribeGroupsRequestData().setGroups(List.of(group.name())),
                 DescribeGroupsResponseData.class);
         return brokers.send(group.coordinator(), call).then(response -> {
             for (var found : response.groups()) if (found.errorCode() != 0) return failed(group, found.errorCode());
@@ -165,8 +163,7 @@ public final class GroupRequests {
                         .setGroupId(group.name())
                         .setTopics(null)));
         if (withStates) ShareStateField.request(request.groups().getFirst());
-        var call = new Call<>(
-                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 0, _ -> request, DescribeShareGroupOffsetsResponseData.class);
+        var call = Call.of(request, 0, 0, DescribeShareGroupOffsetsResponseData.class);
         return brokers.send(group.coordinator(), call).then(response -> {
             var found = response.groups().getFirst();
             if (!isAnswer(found.errorCode())) return failed(group, found.errorCode());
@@ -199,8 +196,7 @@ public final class GroupRequests {
                         .setGroupId(group)
                         .setTopics(List.of(topic))));
         DeliveryCountsField.request(request);
-        var call = new Call<>(
-                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 0, _ -> request, DescribeShareGroupOffsetsResponseData.class);
+        var call = Call.of(request, 0, 0, DescribeShareGroupOffsetsResponseData.class);
         return brokers.send(partition.leader(), call)
                 .then(response -> response.groups().getFirst().topics().stream()
                         .findFirst()

@@ -11,7 +11,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Sends [LinkQuery]s.
@@ -27,12 +26,7 @@ public final class LinkQueries {
     private LinkQueries() {}
 
     public static <R extends LinkReport> Task<R> ask(Sender sender, LinkQuery query, Class<R> type) {
-        var call = new Call<>(
-                ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                0,
-                0,
-                _ -> LinkQueryField.request(query),
-                ListPartitionReassignmentsResponseData.class);
+        var call = Call.of(LinkQueryField.request(query), 0, 0, ListPartitionReassignmentsResponseData.class);
         return sender.send(call).then(response -> {
             if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code())
                 return Task.failed("the link's user needs permission to describe the cluster at the source");
@@ -50,7 +44,7 @@ public final class LinkQueries {
         var request = new ApiVersionsRequestData()
                 .setClientSoftwareName("millrace-link")
                 .setClientSoftwareVersion("1");
-        return source.sendToAny(new Call<>(ApiKeys.API_VERSIONS, 0, 3, _ -> request, ApiVersionsResponseData.class))
+        return source.sendToAny(Call.of(request, 0, 3, ApiVersionsResponseData.class))
                 .then(versions -> {
                     var level = versions.finalizedFeatures().find(ClusterLevel.FEATURE);
                     if (level == null || level.maxVersionLevel() < ClusterLevel.LINKS.number())

@@ -146,9 +146,9 @@ public final class LocalCluster implements Brokers {
                 partition -> {
                     if (!(partition.records() instanceof ZeroCopyRecords(var _, FileSlice file)))
                         return Task.of(partition);
-                    var read = onFileThread(() -> read(file), file::release);
-                    read.thenAccept(_ -> file.release());
-                    return read.map(bytes -> partition.setRecords(MemoryRecords.readableRecords(bytes)));
+                    return onFileThread(() -> read(file), file::release)
+                            .andFinally(file::release)
+                            .map(bytes -> partition.setRecords(MemoryRecords.readableRecords(bytes)));
                 });
     }
 

@@ -161,11 +161,8 @@ public final class PartitionRequests {
             Brokers brokers, List<PartitionAddress> addresses, long timeMs) {
         return offsets(brokers, addresses, LATEST, IsolationLevel.READ_COMMITTED)
                 .then(ends -> offsets(brokers, addresses, timeMs, IsolationLevel.READ_COMMITTED)
-                        .map(found -> {
-                            found.replaceAll(
-                                    (partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
-                            return found;
-                        }));
+                        .onSuccess(found -> found.replaceAll(
+                                (partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset)));
     }
 
     /// Like [#offset], for many partitions. Fails unless all of them answer.
@@ -193,9 +190,7 @@ public final class PartitionRequests {
         }
         var responses = Task.collect(
                 requests.entrySet(),
-                entry -> brokers.send(
-                        entry.getKey(),
-                        new Call<>(ApiKeys.LIST_OFFSETS, 4, 7, _ -> entry.getValue(), ListOffsetsResponseData.class)));
+                entry -> brokers.send(entry.getKey(), Call.of(entry.getValue(), 4, 7, ListOffsetsResponseData.class)));
         return responses.then(all -> offsetsIn(all, addresses));
     }
 
@@ -229,8 +224,7 @@ public final class PartitionRequests {
                                 .setPartition(address.index())
                                 .setCurrentLeaderEpoch(address.leaderEpoch())
                                 .setLeaderEpoch(epoch))));
-        var call =
-                new Call<>(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, _ -> request, OffsetForLeaderEpochResponseData.class);
+        var call = Call.of(request, 2, 4, OffsetForLeaderEpochResponseData.class);
         return brokers.send(address.leader(), call).then(response -> {
             var end = response.topics().stream()
                     .flatMap(topic -> topic.partitions().stream())

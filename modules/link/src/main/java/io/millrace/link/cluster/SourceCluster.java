@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +78,7 @@ public final class SourceCluster implements Brokers {
                                 : topics.stream()
                                         .map(name -> new MetadataRequestTopic().setName(name))
                                         .toList());
-        return metadata(
-                new Call<>(ApiKeys.METADATA, 7, 12, _ -> request, MetadataResponseData.class), bootstrap.size());
+        return metadata(Call.of(request, 7, 12, MetadataResponseData.class), bootstrap.size());
     }
 
     private Task<SourceMetadata> metadata(Call<MetadataResponseData> call, int attempts) {
@@ -174,12 +172,7 @@ public final class SourceCluster implements Brokers {
 
     @Override
     public Task<Integer> coordinatorOf(String group) {
-        var call = new Call<>(
-                ApiKeys.FIND_COORDINATOR,
-                1,
-                3,
-                _ -> new FindCoordinatorRequestData().setKey(group),
-                FindCoordinatorResponseData.class);
+        var call = Call.of(new FindCoordinatorRequestData().setKey(group), 1, 3, FindCoordinatorResponseData.class);
         return sendToAny(call)
                 .then(response -> response.errorCode() == 0
                         ? Task.of(response.nodeId())

@@ -64,4 +64,11 @@ public record SourceMetadata(String clusterId, SortedMap<String, SourceTopic> to
                 .filter(topic -> index < topic.partitions().size())
                 .map(topic -> topic.partitions().get(index));
     }
+
+    /// The partitions of all topics.
+    public List<PartitionAddress> partitions() {
+        return topics.values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
+    }
 }

@@ -70,51 +70,39 @@ final class BrokerLogin {
             return;
         }
         var request = new SaslHandshakeRequestData().setMechanism(sasl.mechanism());
-        ask(
-                versions,
-                new Call<>(ApiKeys.SASL_HANDSHAKE, 1, 1, _ -> request, SaslHandshakeResponseData.class),
-                response -> {
-                    var error = Errors.forCode(response.errorCode());
-                    if (error == Errors.NONE) {
-                        var steps = sasl.newLogin().apply(socket.host());
-                        context.compute(
-                                steps::first,
-                                loop,
-                                message -> authenticate(versions, steps, message),
-                                this::onStepFailed);
-                    } else if (error == Errors.UNSUPPORTED_SASL_MECHANISM
-                            && !response.mechanisms().isEmpty()) {
-                        socket.fail(
-                                "does not offer " + sasl.mechanism(),
-                                "set sasl.mechanism to one of "
-                                        + SourceText.excerpt(String.join(", ", response.mechanisms())));
-                    } else {
-                        socket.fail(
-                                "does not expect a login (" + error + ")", "set security.protocol=SSL or PLAINTEXT");
-                    }
-                });
+        ask(versions, Call.of(request, 1, 1, SaslHandshakeResponseData.class), response -> {
+            var error = Errors.forCode(response.errorCode());
+            if (error == Errors.NONE) {
+                var steps = sasl.newLogin().apply(socket.host());
+                context.compute(
+                        steps::first, loop, message -> authenticate(versions, steps, message), this::onStepFailed);
+            } else if (error == Errors.UNSUPPORTED_SASL_MECHANISM
+                    && !response.mechanisms().isEmpty()) {
+                socket.fail(
+                        "does not offer " + sasl.mechanism(),
+                        "set sasl.mechanism to one of " + SourceText.excerpt(String.join(", ", response.mechanisms())));
+            } else {
+                socket.fail("does not expect a login (" + error + ")", "set security.protocol=SSL or PLAINTEXT");
+            }
+        });
     }
 
     private void authenticate(BrokerVersions versions, SaslSteps steps, byte[] message) {
         var request = new SaslAuthenticateRequestData().setAuthBytes(message);
-        ask(
-                versions,
-                new Call<>(ApiKeys.SASL_AUTHENTICATE, 0, 2, _ -> request, SaslAuthenticateResponseData.class),
-                response -> {
-                    if (response.errorCode() != Errors.NONE.code()) {
-                        socket.fail(
-                                "refused the login: " + SourceText.excerpt(response.errorMessage()), CHECK_CREDENTIALS);
-                        return;
-                    }
-                    context.compute(
-                            () -> steps.next(response.authBytes()),
-                            loop,
-                            next -> {
-                                if (next.isPresent()) authenticate(versions, steps, next.get());
-                                else finish(versions, response.sessionLifetimeMs());
-                            },
-                            this::onStepFailed);
-                });
+        ask(versions, Call.of(request, 0, 2, SaslAuthenticateResponseData.class), response -> {
+            if (response.errorCode() != Errors.NONE.code()) {
+                socket.fail("refused the login: " + SourceText.excerpt(response.errorMessage()), CHECK_CREDENTIALS);
+                return;
+            }
+            context.compute(
+                    () -> steps.next(response.authBytes()),
+                    loop,
+                    next -> {
+                        if (next.isPresent()) authenticate(versions, steps, next.get());
+                        else finish(versions, response.sessionLifetimeMs());
+                    },
+                    this::onStepFailed);
+        });
     }
 
     private <R extends ApiMessage> void ask(BrokerVersions versions, Call<R> call, Consumer<R> onResponse) {

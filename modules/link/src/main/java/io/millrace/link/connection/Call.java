@@ -8,4 +8,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 ///
 /// @param request creates the request for that version
 public record Call<R extends ApiMessage>(
-        ApiKeys api, int minVersion, int maxVersion, IntFunction<ApiMessage> request, Class<R> responseType) {}
+        ApiKeys api, int minVersion, int maxVersion, IntFunction<ApiMessage> request, Class<R> responseType) {
+
+    /// A call whose request is the same in all versions.
+    public static <R extends ApiMessage> Call<R> of(ApiMessage request, int minVersion, int maxVersion, Class<R> type) {
+        return new Call<>(ApiKeys.forId(request.apiKey()), minVersion, maxVersion, _ -> request, type);
+    }
+}

@@ -39,16 +39,16 @@ final class DelayLogCheck {
     }
 
     /// Fails while something is missing.
-    Task<Boolean> run(List<MirroredTopic> mirrors) {
+    Task<?> run(List<MirroredTopic> mirrors) {
         var targets = mirrors.stream()
                 .filter(mirror -> mirror.hasDelays(cluster.image()))
                 .flatMap(mirror -> mirror.partitions().stream()
                         .map(id -> new PartitionId(mirror.origin().topicId(), id.index())))
                 .toList();
-        if (targets.isEmpty()) return Task.of(true);
+        if (targets.isEmpty()) return Task.done();
         return (sourceEnds == null ? findSourceEnds() : Task.of(sourceEnds)).then(ends -> {
             sourceEnds = ends;
-            if (ends.isEmpty()) return Task.of(true);
+            if (ends.isEmpty()) return Task.done();
             var copy = MirroredTopic.delayLogOf(cluster.image(), link.id()).orElse(null);
             if (copy == null) return notCopied();
             var byLog = targets.stream()
@@ -56,8 +56,7 @@ final class DelayLogCheck {
                             target -> DelayLogReplay.logOf(copy.topic(), target),
                             LinkedHashMap::new,
                             Collectors.toList()));
-            return Task.collect(byLog.entrySet(), entry -> check(entry.getKey(), entry.getValue(), ends))
-                    .map(_ -> true);
+            return Task.collect(byLog.entrySet(), entry -> check(entry.getKey(), entry.getValue(), ends));
         });
     }
 
@@ -73,7 +72,7 @@ final class DelayLogCheck {
     }
 
     /// The log learns the outcome of a transaction after the topic does.
-    private Task<Boolean> check(PartitionAddress log, List<PartitionId> targets, Map<TopicPartition, Long> ends) {
+    private Task<?> check(PartitionAddress log, List<PartitionId> targets, Map<TopicPartition, Long> ends) {
         long needed = ends.getOrDefault(new TopicPartition(TopicNameRules.DELAYED_RECORDS, log.index()), 0L);
         return PartitionRequests.offset(cluster, log, PartitionRequests.LATEST)
                 .then(end -> end < needed
@@ -81,10 +80,10 @@ final class DelayLogCheck {
                         : DelayLogReplay.of(cluster, log)
                                 .then(replay -> targets.stream().anyMatch(replay::hasOpenTransaction)
                                         ? notCopied()
-                                        : Task.of(true)));
+                                        : Task.done()));
     }
 
-    private static Task<Boolean> notCopied() {
+    private static Task<?> notCopied() {
         return Task.failed("the delayed records are not all copied yet");
     }
 }

@@ -94,21 +94,15 @@ public final class Rewind {
     }
 
     /// The new source has the records that wait here, or they are saved.
-    private Task<Boolean> purgeDelayed(MirroredTopic mirror) {
-        if (!mirror.hasDelays(cluster.image()) || !cluster.image().links().isReadOnly(mirror.id()))
-            return Task.of(true);
+    private Task<?> purgeDelayed(MirroredTopic mirror) {
+        if (!mirror.hasDelays(cluster.image()) || !cluster.image().links().isReadOnly(mirror.id())) return Task.done();
         var purge = new DelayedRecordsField.Question(
                 mirror.name(), mirror.id(), DelayedRecordsField.ALL_LOGS, new DelayedQuery.Purge());
-        var call = new Call<>(
-                purge.api(),
-                purge.version(),
-                purge.version(),
-                _ -> DelayedRecordsField.request(purge),
-                ApiMessage.class);
+        var call = Call.of(DelayedRecordsField.request(purge), purge.version(), purge.version(), ApiMessage.class);
         return cluster.send(cluster.nodeId(), call)
                 .then(response -> DelayedRecordsField.answer(response) instanceof DelayedAnswer.Failed failed
                         ? Task.failed(failed.reason())
-                        : Task.of(true));
+                        : Task.done());
     }
 
     /// The next step of a truncation, or of a new copy where that is impossible. Nothing is removed while a
@@ -171,24 +165,19 @@ public final class Rewind {
         if (!coordinators.stream().allMatch(PartitionState::hasLeader))
             return Task.failed("some groups have no coordinator");
         var limits = OffsetLimits.atForks(image, mirrors);
-        return GroupRequests.list(cluster)
-                .then(groups -> Task.collect(
-                        groups,
-                        group -> GroupRequests.offsets(cluster, group, limits::covers, !group.isShareGroup())
-                                .then(offsets -> {
-                                    if (!group.isShareGroup())
-                                        return OffsetWriter.commit(
-                                                cluster,
-                                                group.name(),
-                                                limits.translate(offsets),
-                                                CommittedOffset.HANDED_TO_LINK);
-                                    return OffsetWriter.setStartOffsets(
-                                                    cluster, group.name(), limits.translate(offsets))
-                                            .then(isWritten -> isWritten
-                                                    ? Task.of(true)
-                                                    : Task.failed("share group " + group.name()
-                                                            + " has members here: stop them"));
-                                })));
+        return GroupRequests.list(cluster).then(groups -> Task.collect(groups, group -> handOver(group, limits)));
+    }
+
+    private Task<Boolean> handOver(GroupRequests.ListedGroup group, OffsetLimits limits) {
+        var name = group.name();
+        return GroupRequests.offsets(cluster, group, limits::covers, !group.isShareGroup())
+                .map(limits::translate)
+                .then(offsets -> group.isShareGroup()
+                        ? OffsetWriter.setStartOffsets(cluster, name, offsets)
+                                .then(isWritten -> isWritten
+                                        ? Task.done()
+                                        : Task.failed("share group " + name + " has members here: stop them"))
+                        : OffsetWriter.commit(cluster, name, offsets, CommittedOffset.HANDED_TO_LINK));
     }
 
     /// @param partitions of the topic that the step creates; 0 for none

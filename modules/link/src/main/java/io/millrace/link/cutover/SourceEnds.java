@@ -34,10 +34,7 @@ record SourceEnds(
                     .isEmpty()) return otherPartitions(mirror);
         return only(true)
                 .fence()
-                .then(ends -> only(false).find().map(others -> {
-                    ends.putAll(others);
-                    return ends;
-                }));
+                .then(ends -> only(false).find().onSuccess(ends::putAll).map(_ -> ends));
     }
 
     boolean areAllFenced() {

@@ -101,14 +101,12 @@ final class MirrorDuty implements Duty {
 
     private Task<SourceSnapshot> copyTopics() {
         roundsUntilSnapshot = ROUNDS_PER_SNAPSHOT;
-        var taken = sync.copyTopics(link);
-        taken.thenAccept(reply ->
-                snapshot = reply instanceof Result.Success<SourceSnapshot> answer ? answer.value() : null);
-        return taken.then(found -> StrayWrites.find(cluster, source, link, found)
-                .mapResult(reply -> {
-                    if (reply instanceof Result.Success<StrayWrites> answer) noteStrays(answer.value());
-                    return Result.of(found);
-                }));
+        return sync.copyTopics(link).onFailure(_ -> snapshot = null).then(taken -> {
+            snapshot = taken;
+            return StrayWrites.find(cluster, source, link, taken)
+                    .onSuccess(this::noteStrays)
+                    .handle(_ -> Task.of(taken));
+        });
     }
 
     private void noteStrays(StrayWrites found) {
@@ -118,9 +116,8 @@ final class MirrorDuty implements Duty {
     }
 
     private Promise<Duration> promote(Promotion current) {
-        return current.step().result().map(reply -> {
-            if (!(reply instanceof Result.Failed<?> failure)) return Duration.ZERO;
-            if (current == promotion) promotionObstacle = SourceText.excerpt(failure.problem());
+        return current.step().map(_ -> Duration.ZERO).orElse(failure -> {
+            if (current == promotion) promotionObstacle = SourceText.excerpt(failure.message());
             return CUTOVER_PAUSE;
         });
     }

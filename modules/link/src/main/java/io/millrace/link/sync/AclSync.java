@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Copies the ACLs of a source, as [AclTranslation] decides.
@@ -87,7 +86,7 @@ public final class AclSync {
                 .setHostFilter(null)
                 .setOperation(ANY)
                 .setPermissionType(ANY);
-        return source.sendToAny(new Call<>(ApiKeys.DESCRIBE_ACLS, 1, 3, _ -> request, DescribeAclsResponseData.class))
+        return source.sendToAny(Call.of(request, 1, 3, DescribeAclsResponseData.class))
                 .then(response -> {
                     var code = Errors.forCode(response.errorCode());
                     if (code != Errors.NONE && code != Errors.SECURITY_DISABLED)

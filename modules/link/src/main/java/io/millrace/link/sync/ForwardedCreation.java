@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -90,22 +89,20 @@ public final class ForwardedCreation {
             var request = new MetadataRequestData()
                     .setTopics(
                             List.of(new MetadataRequestData.MetadataRequestTopic().setName(sourceName(link, topic))));
-            send(link, new Call<>(ApiKeys.METADATA, 7, 12, _ -> request, MetadataResponseData.class))
-                    .thenAccept(reply -> {
-                        if (reply instanceof Result.Success<MetadataResponseData>(var response)
-                                && response.topics().stream()
-                                        .anyMatch(
-                                                found -> found.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()))
-                            requested.put(name, Errors.TOPIC_AUTHORIZATION_FAILED);
-                        cluster.loop().schedule(REPEAT_NS, () -> requested.remove(name));
-                    });
+            send(link, Call.of(request, 7, 12, MetadataResponseData.class)).thenAccept(reply -> {
+                if (reply instanceof Result.Success<MetadataResponseData>(var response)
+                        && response.topics().stream()
+                                .anyMatch(found -> found.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()))
+                    requested.put(name, Errors.TOPIC_AUTHORIZATION_FAILED);
+                cluster.loop().schedule(REPEAT_NS, () -> requested.remove(name));
+            });
         }
         return new CreatedTopic(name, requested.getOrDefault(name, Errors.LEADER_NOT_AVAILABLE), null, null, Map.of());
     }
 
     /// Completes when the mirror exists. The source places the replicas.
     public Promise<CreatedTopic> create(Link link, NewTopic topic) {
-        var call = new Call<>(ApiKeys.CREATE_TOPICS, 2, 7, _ -> requestOf(link, topic), CreateTopicsResponseData.class);
+        var call = Call.of(requestOf(link, topic), 2, 7, CreateTopicsResponseData.class);
         return send(link, call)
                 .map(response -> response.topics().iterator().next())
                 .result()

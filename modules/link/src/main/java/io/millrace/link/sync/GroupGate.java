@@ -8,7 +8,6 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.Trouble;
@@ -157,13 +156,9 @@ public final class GroupGate {
         var waiter = new Waiter(question.link().id(), question.group());
         var decision = belongsHere(question)
                 .then(isHere -> isHere ? checkRunning(question) : check(question, refusals.containsKey(waiter)))
-                .result()
-                .map(reply -> {
-
-                    // otherwise the coordinator here does not answer, which would refuse the member too
-                    return reply instanceof Result.Success<Optional<Trouble>> obstacle
-                            && note(waiter, obstacle.value().orElse(null));
-                });
+                .map(obstacle -> note(waiter, obstacle.orElse(null)))
+                // the coordinator here does not answer, which would refuse the member too
+                .orElse(_ -> false);
         decisions.put(question, decision);
         decision.thenAccept(
                 isAllowed -> cluster.loop().schedule(isAllowed ? 0 : DECISION_NS, () -> decisions.remove(question)));
@@ -175,23 +170,17 @@ public final class GroupGate {
         var link = question.link();
         long startNs = cluster.clock().monotonicNs();
         var handover = Sources.use(sources.open(link, cluster.loop()), source -> {
-            var contact = source.metadata(List.of()).mapResult(reply -> {
-                if (reply instanceof Result.Failed)
-                    outages.merge(
+            var contact = source.metadata(List.of())
+                    .onSuccess(_ -> outages.remove(link.id()))
+                    .onFailure(_ -> outages.merge(
                             link.id(),
                             new Outage(startNs, cluster.clock().monotonicNs()),
-                            (known, next) -> new Outage(known.firstNs(), next.lastNs()));
-                else outages.remove(link.id());
-                return reply;
-            });
+                            (known, next) -> new Outage(known.firstNs(), next.lastNs())));
             var attempt = new GroupHandover(cluster, source, link, question.group(), hasWaited);
             return contact.then(_ -> question.rule() == Rule.RENAMED ? attempt.runBetweenRegions() : attempt.run());
         });
         return switch (question.rule()) {
-            case MOVING, PROMOTED ->
-                handover.handle(reply -> reply instanceof Result.Failed<?> failure
-                        ? inDoubt(question, failure.problem())
-                        : Task.completed(reply));
+            case MOVING, PROMOTED -> handover.recover(failure -> inDoubt(question, failure.message()));
             case FAILED_OVER, RENAMED -> ifPrompt(handover).asTask();
         };
     }
@@ -217,8 +206,7 @@ public final class GroupGate {
         Consumer<Optional<Trouble>> complete = obstacle -> {
             if (!first.isDone()) first.complete(obstacle);
         };
-        handover.thenAccept(reply -> complete.accept(
-                reply instanceof Result.Success<Optional<Trouble>> answer ? answer.value() : Optional.empty()));
+        handover.orElse(_ -> Optional.empty()).thenAccept(complete);
         cluster.loop().schedule(PATIENCE_NS, () -> complete.accept(Optional.empty()));
         return first;
     }

@@ -78,8 +78,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
         if (!group.isShareGroup() || !snapshot.hasLinks()) return Task.of(false);
         return GroupRequests.offsets(source, group, _ -> true, false).then(offsets -> {
             var started = GroupOffset.byPartition(offsets);
-            var partitions = snapshot.metadata().topics().values().stream()
-                    .flatMap(topic -> topic.partitions().stream())
+            var partitions = snapshot.metadata().partitions().stream()
                     .filter(partition -> started.containsKey(partition.name()))
                     .toList();
             return Task.collect(partitions, partition -> GroupRequests.hasLockedRecords(source, name, partition))
@@ -102,46 +101,38 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         plan.views().stream().map(TopicPlan.CopiedView::sourceName))
                 .collect(Collectors.toSet());
         var mirrored = OffsetLimits.find(cluster, OffsetLimits.followed(image, link, snapshot), snapshot);
-        return mirrored.then(limits -> copyBetweenRegions(group, snapshot, limits))
-                .then(_ -> mirrored.then(limits -> GroupRequests.offsets(
-                                source, group, topic -> limits.covers(topic) || planned.contains(topic), true)
-                        .then(offsets -> {
-                            if (offsets.isEmpty()) return awaitTables(snapshot);
-                            return offsets.stream()
-                                            .allMatch(offset -> limits.covers(
-                                                    offset.partition().topic()))
-                                    ? copy(group, limits, offsets)
-                                    : waitsForMirrors();
-                        })));
+        return mirrored.then(limits -> copyBetweenRegions(group, snapshot, limits)
+                .then(_ -> GroupRequests.offsets(
+                        source, group, topic -> limits.covers(topic) || planned.contains(topic), true))
+                .then(offsets -> {
+                    if (offsets.isEmpty()) return awaitTables(snapshot);
+                    var topics =
+                            offsets.stream().map(offset -> offset.partition().topic());
+                    return topics.allMatch(limits::covers) ? copy(group, limits, offsets) : waitsForMirrors();
+                }));
     }
 
-    private Task<Boolean> copyBetweenRegions(ListedGroup group, SourceSnapshot snapshot, OffsetLimits mirrors) {
+    private Task<?> copyBetweenRegions(ListedGroup group, SourceSnapshot snapshot, OffsetLimits mirrors) {
         var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
-        if (shared.isEmpty() || group.isShareGroup()) return Task.of(true);
+        if (shared.isEmpty() || group.isShareGroup()) return Task.done();
         return OffsetLimits.ofTopics(cluster, shared, snapshot)
                 .then(origins -> copyBetweenRegions(group, mirrors, origins));
     }
 
     /// A lower commit here is either stale or a reset. Only the rounds of the links know that, so one is awaited.
-    private Task<Boolean> copyBetweenRegions(ListedGroup group, OffsetLimits mirrors, OffsetLimits origins) {
+    private Task<?> copyBetweenRegions(ListedGroup group, OffsetLimits mirrors, OffsetLimits origins) {
         return GroupRequests.offsets(source, group, topic -> mirrors.covers(topic) || origins.covers(topic), true)
                 .then(offsets -> {
                     var regions = new RegionOffsets(cluster);
                     var mirrored = mirrors.translate(offsets);
                     var returning = origins.translate(offsets);
-                    return regions.wouldReplace(
-                                    name,
-                                    Stream.concat(mirrored.stream(), returning.stream())
-                                            .toList())
-                            .then(isInDoubt -> {
-                                if (!isInDoubt || link.isPaused()) return regions.commit(name, mirrored, returning);
-                                return write(
-                                                group,
-                                                returning.stream()
-                                                        .filter(GroupOffset::isOwn)
-                                                        .toList())
-                                        .then(_ -> cluster.after(ROUND_NS).asTask());
-                            });
+                    var all = Stream.concat(mirrored.stream(), returning.stream());
+                    return regions.wouldReplace(name, all.toList()).then(isInDoubt -> {
+                        if (!isInDoubt || link.isPaused()) return regions.commit(name, mirrored, returning);
+                        var own = returning.stream().filter(GroupOffset::isOwn).toList();
+                        return write(group, own)
+                                .then(_ -> cluster.after(ROUND_NS).asTask());
+                    });
                 });
     }
 
@@ -162,12 +153,12 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
     }
 
     /// After a cutover, a share group that has not waited may have been reset here, which must stay.
-    private Task<Boolean> write(ListedGroup group, List<GroupOffset> offsets) {
+    private Task<?> write(ListedGroup group, List<GroupOffset> offsets) {
         if (!group.isShareGroup()) return OffsetWriter.commit(cluster, name, offsets, CommittedOffset.COPIED);
         var wanted = offsets.stream()
                 .filter(offset -> hasWaited || isMirror(offset.partition()))
                 .toList();
-        return wanted.isEmpty() ? Task.of(true) : new ShareGroupSync(cluster, source).copy(link, name, wanted);
+        return wanted.isEmpty() ? Task.done() : new ShareGroupSync(cluster, source).copy(link, name, wanted);
     }
 
     private boolean isMirror(TopicPartition partition) {
@@ -202,12 +193,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         .map(offset -> offset.partition().topic())
                         .distinct()
                         .toList())
-                .then(metadata -> PartitionRequests.offsets(
-                        source,
-                        metadata.topics().values().stream()
-                                .flatMap(topic -> topic.partitions().stream())
-                                .toList(),
-                        PartitionRequests.LATEST));
+                .then(metadata -> PartitionRequests.offsets(source, metadata.partitions(), PartitionRequests.LATEST));
         return ends.map(found -> offsets.stream()
                 .map(offset ->
                         offset.in(offset.partition().topic(), found.getOrDefault(offset.partition(), Long.MAX_VALUE)))

@@ -4,7 +4,6 @@ import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.link.Trouble;
 import java.util.EnumMap;
@@ -81,12 +80,8 @@ public final class LinkSync {
     }
 
     private Task<List<Trouble>> note(Part part, Task<List<Trouble>> outcome) {
-        outcome.thenAccept(reply -> troubles.put(
-                part,
-                reply instanceof Result.Success<List<Trouble>> found
-                        ? found.value()
-                        : List.of(Trouble.passing(reply.problem()))));
-        return outcome;
+        return outcome.onSuccess(found -> troubles.put(part, found))
+                .onFailure(failure -> troubles.put(part, List.of(Trouble.passing(failure.message()))));
     }
 
     public List<Trouble> troubles() {

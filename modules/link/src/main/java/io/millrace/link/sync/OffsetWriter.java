@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Gives groups of this cluster their offsets. Each method completes with false if the group keeps offsets of its
@@ -50,8 +49,7 @@ public final class OffsetWriter {
                                                     .setCommittedLeaderEpoch(mark)
                                                     .setCommittedMetadata(offset.metadata()))
                                             .toList())));
-            return cluster.send(
-                            node, new Call<>(ApiKeys.OFFSET_COMMIT, 9, 9, _ -> request, OffsetCommitResponseData.class))
+            return cluster.send(node, Call.of(request, 9, 9, OffsetCommitResponseData.class))
                     .map(response -> response.topics().stream()
                             .flatMap(topic -> topic.partitions().stream())
                             .map(partition -> partition.errorCode())
@@ -71,14 +69,7 @@ public final class OffsetWriter {
                                     .setPartitions(ofTopic.stream()
                                             .map(OffsetWriter::startOffset)
                                             .toList())));
-            return cluster.send(
-                            node,
-                            new Call<>(
-                                    ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-                                    0,
-                                    0,
-                                    _ -> request,
-                                    AlterShareGroupOffsetsResponseData.class))
+            return cluster.send(node, Call.of(request, 0, 0, AlterShareGroupOffsetsResponseData.class))
                     .map(response -> Stream.concat(
                                     Stream.of(response.errorCode()),
                                     response.responses().stream()

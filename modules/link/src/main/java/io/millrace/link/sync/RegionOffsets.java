@@ -128,13 +128,12 @@ final class RegionOffsets {
     private Task<Map<TopicPartition, GroupOffset>> localOffsets(
             String group, boolean isShareGroup, List<GroupOffset> ofSource) {
         if (ofSource.isEmpty()) return Task.of(Map.of());
-        return GroupRequests.offsets(cluster, group, isShareGroup).map(local -> {
+        return GroupRequests.offsets(cluster, group, isShareGroup).onSuccess(local -> {
             for (var offset : ofSource) {
                 var here = local.get(offset.partition());
                 if (here != null && here.offset() == offset.offset())
                     agreed.computeIfAbsent(group, _ -> new HashMap<>()).put(offset.partition(), offset.offset());
             }
-            return local;
         });
     }
 

@@ -61,9 +61,8 @@ final class ShareGroupSync {
                 changed.add(offset.with(null));
             else if (addition.end() > start) changed.add(addition);
         }
-        return OffsetWriter.setStartOffsets(cluster, group, changed).map(isWritten -> {
+        return OffsetWriter.setStartOffsets(cluster, group, changed).onSuccess(isWritten -> {
             if (isWritten) changed.forEach(offset -> last.put(offset.partition(), offset.offset()));
-            return isWritten;
         });
     }
 
@@ -78,8 +77,8 @@ final class ShareGroupSync {
 
     /// With a prefix, the group may run in both clusters, so only the settings that it lacks here are copied. A
     /// value that this cluster refuses is left out.
-    private Task<Boolean> copySettings(Link link, String group) {
-        if (link.mode() == Link.Mode.ENDED) return Task.of(true);
+    private Task<?> copySettings(Link link, String group) {
+        if (link.mode() == Link.Mode.ENDED) return Task.done();
         return SourceSnapshot.describeConfigs(source, ConfigResource.Kind.GROUP, List.of(group))
                 .then(results -> {
                     var resource = ConfigResource.group(group);
@@ -96,10 +95,9 @@ final class ShareGroupSync {
                                     new ConfigCommand.ConfigEdit(entry.name(), ConfigCommand.Op.SET, entry.value()))
                             .toList();
                     return Task.collect(
-                                    edits,
-                                    edit -> cluster.change(new ConfigCommand.AlterConfigs(
-                                            List.of(new ConfigCommand.ConfigEdits(resource, List.of(edit))), false)))
-                            .map(_ -> true);
+                            edits,
+                            edit -> cluster.change(new ConfigCommand.AlterConfigs(
+                                    List.of(new ConfigCommand.ConfigEdits(resource, List.of(edit))), false)));
                 });
     }
 

@@ -23,7 +23,6 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// The topics of a source, with the settings of the topics that concern a link.
 ///
@@ -87,8 +86,7 @@ public record SourceSnapshot(
                                 .setResourceName(name)
                                 .setConfigurationKeys(null))
                         .toList());
-        return source.sendToAny(
-                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class))
+        return source.sendToAny(Call.of(request, 1, 4, DescribeConfigsResponseData.class))
                 .map(DescribeConfigsResponseData::results);
     }
 

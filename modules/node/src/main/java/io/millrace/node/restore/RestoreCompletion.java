@@ -33,7 +33,7 @@ final class RestoreCompletion {
         for (int attempt = 1; ; attempt++) {
             var result = BlockingLoopCall.await(
                     backups.loop(), () -> backups.restoreState(backup).result(), "the restore", ATTEMPT_TIMEOUT);
-            if (!(result instanceof Result.Failed<Boolean>(var failure))) return;
+            if (!(result instanceof Result.Failed<?>(var failure))) return;
             if (failure.kind() == Failure.Kind.REFUSED || attempt == MAX_ATTEMPTS)
                 throw StartupException.of(
                         "cannot restore %s. Repeat this command, with the settings that the cluster had"

@@ -60,7 +60,7 @@ public record ShutdownFlush(TieringRuntime tiering, Quorum quorum, int nodeId) {
         var backups = tiering.backups();
         var probe = BlockingLoopCall.await(
                 backups.loop(), () -> backups.probe().result(), "the store and the metadata quorum", PROBE_TIMEOUT);
-        if (probe instanceof Result.Failed<Boolean>(var failure)) return List.of(failure.message());
+        if (probe instanceof Result.Failed<?>(var failure)) return List.of(failure.message());
         var flushed = BlockingLoopCall.await(
                 backups.loop(), () -> backups.newFlush().run(isWanted, UPLOAD_TIME), "uploads and a backup", TIMEOUT);
         if (flushed.backupWallMs() != 0)

@@ -37,8 +37,7 @@ public final class GenerationFence {
 
     /// Only a recovered quorum writes the object. So a damaged object lets none but such a quorum go on.
     private static Result<Integer> parse(Result<ByteBuffer> read) {
-        if (read instanceof Result.Failed<ByteBuffer>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND)
-            return Result.of(0);
+        if (read.hasFailed(Failure.Kind.NOT_FOUND)) return Result.of(0);
         return read.map(bytes -> UTF_8.decode(bytes).toString())
                 .map(text -> text.matches("[0-9]{1,9}\n") ? Integer.parseInt(text.strip()) : 1);
     }

@@ -2,9 +2,7 @@ package io.millrace.tiering.access;
 
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
-import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -75,23 +73,17 @@ public final class Holds {
     }
 
     /// Reads the holds that any node has placed. Runs on the first loop.
-    public Task<Boolean> refresh(StoreAccess access) {
+    public Task<?> refresh(StoreAccess access) {
         var clusterId = access.image().clusterId();
         var before = all();
-        return access.store().listAll(Hold.prefix(clusterId), access.loop()).handle(result -> {
-            if (result instanceof Result.Success<List<Listing.Entry>>(var entries))
-                onListed(
-                        before,
-                        entries.stream()
-                                .flatMap(entry -> Hold.parse(entry.key(), clusterId).stream())
-                                .toList());
-            else isListed = false;
+        var listed = access.store().listAll(Hold.prefix(clusterId), access.loop());
+        return listed.onFailure(_ -> isListed = false).then(entries -> {
+            var found = entries.stream().flatMap(entry -> Hold.parse(entry.key(), clusterId).stream());
+            onListed(before, found.toList());
             var obsolete = all().stream()
                     .filter(hold -> hold.reason() == Hold.Reason.MISSING
-                            && access.image().wasDeleted(hold.partition().topicId()))
-                    .toList();
-            return Task.completed(result)
-                    .then(_ -> Task.forEach(obsolete, this::isCurrent, hold -> release(hold, access)));
+                            && access.image().wasDeleted(hold.partition().topicId()));
+            return Task.forEach(obsolete.toList(), this::isCurrent, hold -> release(hold, access));
         });
     }
 
@@ -103,7 +95,7 @@ public final class Holds {
     }
 
     /// Does nothing on a node that may not write: it could stop the deletions of the cluster that owns the store.
-    public Task<Boolean> place(Hold hold, StoreAccess access) {
+    public Task<?> place(Hold hold, StoreAccess access) {
         if (!isCurrent() || !access.check().mayWrite() || all().contains(hold)) return Task.done();
         ofPartitions.updateAndGet(
                 holds -> Stream.concat(holds.stream(), Stream.of(hold)).toList());
@@ -118,21 +110,16 @@ public final class Holds {
 
     /// Places a hold after a read has not found an object. The leader of the partition then checks all its objects.
     public void reportMissing(PartitionId partition, StoreAccess access) {
-        place(new Hold(Hold.Reason.MISSING, partition), access).thenAccept(result -> {
-            if (result instanceof Result.Failed<Boolean>(var failure))
-                LOG.warn("other nodes cannot be told to stop deleting: {}", failure.message());
-        });
+        place(new Hold(Hold.Reason.MISSING, partition), access)
+                .onFailure(failure -> LOG.warn("other nodes cannot be told to stop deleting: {}", failure.message()));
     }
 
-    public Task<Boolean> release(Hold hold, StoreAccess access) {
+    public Task<?> release(Hold hold, StoreAccess access) {
         if (!all().contains(hold)) return Task.done();
         return access.store()
                 .delete(hold.key(access.image().clusterId()), access.loop())
-                .map(_ -> {
-                    ofPartitions.updateAndGet(holds ->
-                            holds.stream().filter(other -> !other.equals(hold)).toList());
-                    return true;
-                });
+                .onSuccess(_ -> ofPartitions.updateAndGet(holds ->
+                        holds.stream().filter(other -> !other.equals(hold)).toList()));
     }
 
     /// What is wrong and what to do; empty if nothing is held.

@@ -114,16 +114,10 @@ public final class MeteredStore implements ObjectStore {
     private <T> Task<T> count(Operation operation, Task<T> request, Consumer<T> onSuccess) {
         operation.requests().add(1);
         operation.count().increment();
-        request.thenAccept(result -> {
-            switch (result) {
-                case Result.Success<T>(var value) -> onSuccess.accept(value);
-                case Result.Failed<T> _ -> {
-                    operation.failures().add(1);
-                    failures.increment();
-                }
-            }
+        return request.onSuccess(onSuccess).onFailure(_ -> {
+            operation.failures().add(1);
+            failures.increment();
         });
-        return request;
     }
 
     @Override

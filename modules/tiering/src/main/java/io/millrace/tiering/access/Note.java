@@ -17,10 +17,7 @@ public record Note(ObjectStore store, Executor loop, String key) {
     /// No numbers if there is no such note. A corrupt note is a failure.
     public Task<long[]> read() {
         return ConfirmedRead.run(this::readOnce)
-                .mapResult(result ->
-                        result instanceof Result.Failed<long[]>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND
-                                ? Result.of(new long[0])
-                                : result);
+                .mapResult(result -> result.hasFailed(Failure.Kind.NOT_FOUND) ? Result.of(new long[0]) : result);
     }
 
     private Task<long[]> readOnce() {
@@ -36,13 +33,13 @@ public record Note(ObjectStore store, Executor loop, String key) {
     }
 
     /// Succeeds when the note was read back. Without numbers, the note is deleted.
-    public Task<Boolean> write(long... numbers) {
+    public Task<?> write(long... numbers) {
         if (numbers.length == 0) return store.delete(key, loop);
         var bytes =
                 ByteBuffer.allocate(Integer.BYTES + numbers.length * Long.BYTES).position(Integer.BYTES);
         bytes.asLongBuffer().put(numbers);
         var body = ObjectBody.of(bytes.putInt(0, checksum(bytes)).array());
-        return store.put(key, body, loop).then(_ -> readOnce()).map(_ -> true);
+        return store.put(key, body, loop).then(_ -> readOnce());
     }
 
     private static int checksum(ByteBuffer bytes) {

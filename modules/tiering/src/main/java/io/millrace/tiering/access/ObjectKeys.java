@@ -2,10 +2,12 @@ package io.millrace.tiering.access;
 
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.PartitionId;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// The layout of the store:
@@ -104,5 +106,10 @@ public final class ObjectKeys {
         if (!match.matches() || Long.parseLong(match.group(1)) > Integer.MAX_VALUE) return Optional.empty();
         return Optional.of(
                 new ObjectId(Integer.parseInt(match.group(1)), HexFormat.fromHexDigitsToLong(match.group(2))));
+    }
+
+    /// The ids of the manifests among `keys`.
+    public static Stream<ObjectId> manifestsIn(Collection<String> keys) {
+        return keys.stream().filter(Kind.MANIFEST::matches).flatMap(key -> idOf(key).stream());
     }
 }

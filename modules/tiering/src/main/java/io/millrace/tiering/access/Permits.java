@@ -21,12 +21,11 @@ public final class Permits {
     }
 
     /// Starts `work` as soon as it fits. Work that is larger than the capacity runs alone.
-    public <T> Task<T> run(long weight, Supplier<Task<T>> work) {
+    public <T> Task<T> run(long weight, Supplier<Task<? extends T>> work) {
         var waiter = new Waiter(Math.min(weight, capacity), new Promise<>());
-        var result = waiter.turn().then(_ -> work.get()).mapResult(outcome -> {
+        var result = waiter.turn().<T>then(_ -> work.get()).andFinally(() -> {
             used -= waiter.weight();
             admit();
-            return outcome;
         });
         waiters.add(waiter);
         admit();

@@ -97,7 +97,7 @@ public final class StoreAccess {
         var peers = context.peers();
         return peers.sendCommand(new StoreCommand.AdvanceStoreClock(StoreClock.NONE), loop())
                 .then(response -> response instanceof ControllerResponse.Refused refused
-                        ? Task.<ClusterImage>failed(Failure.Kind.UNAVAILABLE, refused.message())
+                        ? Task.<ClusterImage>failed(refused.message())
                         // in a later task, when the partitions have heard of the image too
                         : shard.whenImageAt(peers.imageIndex())
                                 .flatMap(_ -> after(1))
@@ -134,7 +134,7 @@ public final class StoreAccess {
             });
             return promise;
         } catch (RejectedExecutionException e) {
-            return Task.failed(Failure.Kind.UNAVAILABLE, "the file threads are busy");
+            return Task.failed("the file threads are busy");
         }
     }
 
@@ -142,10 +142,10 @@ public final class StoreAccess {
         try {
             return work.run();
         } catch (IOException e) {
-            return Result.failed(Failure.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+            return Result.failed(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("a file task of the object store failed unexpectedly", e);
-            return Result.failed(Failure.Kind.UNAVAILABLE, e.toString());
+            return Result.failed(e.toString());
         }
     }
 

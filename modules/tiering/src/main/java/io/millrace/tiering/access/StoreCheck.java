@@ -117,9 +117,9 @@ public final class StoreCheck {
     }
 
     /// This node has tried to write an object. Any loop.
-    public void onPut(String key, Result<Boolean> result) {
+    public void onPut(String key, Result<?> result) {
         var folder = key.substring(0, key.indexOf('/') + 1);
-        if (!(result instanceof Result.Failed<Boolean>(var failure)))
+        if (!(result instanceof Result.Failed<?>(var failure)))
             refusedWrite.updateAndGet(
                     refused -> refused != null && refused.folder().equals(folder) ? null : refused);
         else if (failure.kind() == Failure.Kind.REFUSED)
@@ -143,10 +143,7 @@ public final class StoreCheck {
         if (!hasPassed() || config.isReadOnly() || startedNs - probedNs >= MIN_WRITE_INTERVAL_NS) probedNs = startedNs;
         check(clusterId, startedNs).thenAccept(result -> {
             if (isClosed) return;
-            report(
-                    result instanceof Result.Failed<Boolean>(var failure)
-                            ? new Status(failure.message())
-                            : new Status(""));
+            report(new Status(result.problem()));
             history = history.after(hasPassed(), probedNs, clock.monotonicNs());
             failures = status.isUsable() ? 0 : failures + 1;
             loop.schedule(
@@ -155,17 +152,17 @@ public final class StoreCheck {
         });
     }
 
-    private Task<Boolean> check(String clusterId, long startedNs) {
-        if (config.isReadOnly()) return readOwner().map(_ -> true);
+    private Task<?> check(String clusterId, long startedNs) {
+        if (config.isReadOnly()) return readOwner();
         return readOrClaimOwner(clusterId, 0).then(owner -> {
             if (owner.equals(clusterId))
                 return fence.isCurrent(clusterId, loop).then(isCurrent -> onOwned(isCurrent, startedNs));
             isOwner = false;
-            return Task.completed(belongsTo(owner));
+            return belongsTo(owner);
         });
     }
 
-    private Task<Boolean> onOwned(boolean isCurrentQuorum, long startedNs) {
+    private Task<?> onOwned(boolean isCurrentQuorum, long startedNs) {
         isOwner = isCurrentQuorum && hasTriedAllRequests;
         if (!isCurrentQuorum)
             return Task.failed(
@@ -178,8 +175,8 @@ public final class StoreCheck {
                 : Task.done();
     }
 
-    private static Result<Boolean> belongsTo(String owner) {
-        return Result.failed(
+    private static Task<?> belongsTo(String owner) {
+        return Task.failed(
                 Failure.Kind.REFUSED,
                 "it belongs to cluster " + owner.replaceAll("[^\\w-]", "?")
                         + ". Choose another prefix; or, on empty machines, restore that cluster with --restore-from");
@@ -187,12 +184,13 @@ public final class StoreCheck {
 
     /// An id without its line break is what a write has left that the store has cut short. It names no owner.
     private Task<String> readOwner() {
-        return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop).tryMap(bytes -> {
-            var text = UTF_8.decode(bytes).toString();
-            return text.endsWith("\n")
-                    ? Result.of(text.strip())
-                    : Result.failed(Failure.Kind.NOT_FOUND, "the object that names its owner is incomplete");
-        });
+        return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
+                .map(bytes -> UTF_8.decode(bytes).toString())
+                .require(
+                        text -> text.endsWith("\n"),
+                        Failure.Kind.NOT_FOUND,
+                        "the object that names its owner is incomplete")
+                .map(String::strip);
     }
 
     /// The owner is read again after it was written: of two clusters that start together, the last one wins.
@@ -205,22 +203,20 @@ public final class StoreCheck {
             return written.then(_ -> readOwner());
         }
         return readOwner()
-                .handle(result ->
-                        result instanceof Result.Failed<String>(var failure) && failure.kind() == Failure.Kind.NOT_FOUND
-                                ? readOrClaimOwner(clusterId, misses + 1)
-                                : Task.completed(result));
+                .handle(result -> result.hasFailed(Failure.Kind.NOT_FOUND)
+                        ? readOrClaimOwner(clusterId, misses + 1)
+                        : Task.completed(result));
     }
 
     /// A node with a mistake in its prefix must not upload records to where no other node looks for them.
-    private Task<Boolean> checkMayClaim() {
+    private Task<?> checkMayClaim() {
         if (!image.get().remoteLogs().hasObjects()) return Task.completed(checkIsFirstNode());
         return store.list(ObjectKeys.TOPICS, "", loop)
-                .tryMap(page -> page.entries().isEmpty()
-                        ? Result.failed(
-                                Failure.Kind.REFUSED,
-                                "it is empty, but this cluster has uploaded records. Give this node the same store as before,"
-                                        + " and as the other nodes; if that store is gone permanently, switch tiering off for its topics first")
-                        : Result.of(true));
+                .require(
+                        page -> !page.entries().isEmpty(),
+                        Failure.Kind.REFUSED,
+                        "it is empty, but this cluster has uploaded records. Give this node the same store as before,"
+                                + " and as the other nodes; if that store is gone permanently, switch tiering off for its topics first");
     }
 
     /// If any node could claim an empty store, nodes with different stores would each claim their own.
@@ -228,7 +224,7 @@ public final class StoreCheck {
         int first = image.get().nodes().stream().mapToInt(Node::id).min().orElse(-1);
         if (first == nodeId) return Result.of(true);
         if (first < 0 || (status.equals(UNCHECKED) && clock.monotonicNs() - createdNs < CLAIM_WAIT_NS))
-            return Result.failed(Failure.Kind.UNAVAILABLE, UNCHECKED.problem());
+            return Result.failed(UNCHECKED.problem());
         return Result.failed(
                 Failure.Kind.REFUSED,
                 ("node %d has not claimed it for this cluster. Start that node with the same store as this node,"
@@ -236,17 +232,16 @@ public final class StoreCheck {
                         .formatted(first));
     }
 
-    private Task<Boolean> tryAllRequests() {
+    private Task<?> tryAllRequests() {
         var key = ObjectKeys.CHECKS + nodeId;
         var bytes = PROBE.getBytes(UTF_8);
         var read = store.put(key, ObjectBody.of(bytes), loop).then(_ -> store.get(key, 1, bytes.length - 2, loop));
         var listed = read.then(range -> range.equals(ByteBuffer.wrap(bytes, 1, bytes.length - 2))
                 ? store.list(ObjectKeys.CHECKS, "", loop)
                 : Task.<Listing>failed(Failure.Kind.INVALID, "it returns other bytes than were written"));
-        return listed.then(_ -> store.delete(key, loop)).map(_ -> {
+        return listed.then(_ -> store.delete(key, loop)).onSuccess(_ -> {
             hasTriedAllRequests = true;
             isOwner = true;
-            return true;
         });
     }
 

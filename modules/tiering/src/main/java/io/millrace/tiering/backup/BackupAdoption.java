@@ -4,9 +4,7 @@ import io.millrace.metadata.controller.AdoptedTopics;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
-import io.millrace.model.Failure;
 import io.millrace.model.Promise;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +58,7 @@ final class BackupAdoption {
                 .isEmpty()) return;
         isRunning = true;
         var commands = isReadOnly ? onlyCompletion() : stored.contents().then(this::findCommands);
-        commands.then(this::send).thenAccept(result -> {
-            if (!(result instanceof Result.Failed<Boolean>(var failure))) return;
+        commands.then(all -> Task.forEach(all, this::send)).onFailure(failure -> {
             report(failure.message());
             backoff.apply(++failures).thenAccept(_ -> {
                 isRunning = false;
@@ -73,7 +70,7 @@ final class BackupAdoption {
     private Task<List<StoreCommand>> findCommands(StoredBackups.Contents contents) {
         var clusterId = cluster.image().clusterId();
         if (!contents.owner().equals(clusterId))
-            return failed(
+            return Task.failed(
                     contents.owner().isEmpty()
                             ? "the store has no owner"
                             : "the store belongs to cluster " + contents.owner());
@@ -88,8 +85,9 @@ final class BackupAdoption {
         }
         return stored.readNewest(newer).then(search -> {
             var backup = search.backup();
-            if (search.needsNewerRelease()) return failed("only a newer release can read it");
-            if (backup == null) return failed("all newer backups are damaged: " + String.join("; ", search.damaged()));
+            if (search.needsNewerRelease()) return Task.failed("only a newer release can read it");
+            if (backup == null)
+                return Task.failed("all newer backups are damaged: " + String.join("; ", search.damaged()));
             for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
             LOG.info(
                     "the recovered metadata ends at index {}: tiered topics are taken from the backup of index {}",
@@ -105,14 +103,12 @@ final class BackupAdoption {
         return Task.of(List.of(new StoreCommand.CompleteRecovery(0)));
     }
 
-    private Task<Boolean> send(List<StoreCommand> commands) {
-        return Task.forEach(
-                commands,
-                command -> controller
-                        .apply(command)
-                        .then(response -> response instanceof ControllerResponse.Refused refused
-                                ? failed(refused.message())
-                                : Task.done()));
+    private Task<?> send(StoreCommand command) {
+        return controller
+                .apply(command)
+                .then(response -> response instanceof ControllerResponse.Refused refused
+                        ? Task.failed(refused.message())
+                        : Task.done());
     }
 
     private void report(String problem) {
@@ -123,9 +119,5 @@ final class BackupAdoption {
                             + " permanently, set remote.storage.enable=false and remote.log.delete.on.disable=true for them",
                     problem);
         reportedProblem = problem;
-    }
-
-    private static <T> Task<T> failed(String reason) {
-        return Task.failed(Failure.Kind.UNAVAILABLE, reason);
     }
 }

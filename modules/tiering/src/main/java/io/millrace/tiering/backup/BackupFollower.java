@@ -4,7 +4,6 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.FollowedTopics;
 import io.millrace.metadata.image.StoreClock;
-import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
@@ -53,13 +52,13 @@ final class BackupFollower {
         return stored.contents().then(contents -> {
             var candidates = contents.candidates();
             if (contents.owner().equals(cluster.image().clusterId()))
-                return failed("this cluster owns the store, so object.store.read.only only stops its uploads");
-            if (candidates.isEmpty()) return failed("the store has no backup");
+                return Task.failed("this cluster owns the store, so object.store.read.only only stops its uploads");
+            if (candidates.isEmpty()) return Task.failed("the store has no backup");
             if (candidates.getFirst().equals(followedKey)) return Task.of(StoreClock.NONE);
             return stored.readNewest(candidates).then(search -> {
                 var backup = search.backup();
                 if (backup == null)
-                    return failed(
+                    return Task.failed(
                             search.needsNewerRelease() ? "only a newer release can read them" : "all are damaged");
                 return follow(backup).map(_ -> {
                     followedKey = candidates.getFirst();
@@ -72,7 +71,7 @@ final class BackupFollower {
 
     /// Schemas come before the records that need them, unless their topic is new. Records do not wait for schemas
     /// that cannot be written now.
-    private Task<Boolean> follow(Backup backup) {
+    private Task<?> follow(Backup backup) {
         return followSchemas(backup.schemas())
                 .handle(_ -> followTopics(backup, ROUNDS).then(_ -> {
                     reportHidden(FollowedTopics.hiddenNames(cluster.image(), backup.image()));
@@ -80,33 +79,29 @@ final class BackupFollower {
                 }));
     }
 
-    private Task<Boolean> followSchemas(SchemaRecords wanted) {
+    private Task<?> followSchemas(SchemaRecords wanted) {
         boolean isDone = wanted.topic().equals(followedSchemas.topic())
                 && wanted.records().equals(followedSchemas.records());
-        if (isDone || !cluster.image().remoteLogs().followed().contains(wanted.topic())) return Task.of(true);
-        return schemaLog.write(wanted).map(_ -> {
-            followedSchemas = wanted;
-            return true;
-        });
+        if (isDone || !cluster.image().remoteLogs().followed().contains(wanted.topic())) return Task.done();
+        return schemaLog.write(wanted).onSuccess(_ -> followedSchemas = wanted);
     }
 
-    private Task<Boolean> followTopics(Backup source, int rounds) {
+    private Task<?> followTopics(Backup source, int rounds) {
         var image = cluster.image();
         return fileThread
                 .run(() -> Result.of(FollowedTopics.commands(image, source.image(), source.wallMs())))
                 .then(commands -> {
-                    var done = Task.of(true);
-                    for (var command : commands) done = done.then(_ -> send(command));
+                    var done = Task.forEach(commands, this::send);
                     return commands.isEmpty() || rounds == 1 ? done : done.then(_ -> followTopics(source, rounds - 1));
                 });
     }
 
-    private Task<Boolean> send(ControllerCommand command) {
+    private Task<?> send(ControllerCommand command) {
         return controller
                 .apply(command)
                 .then(response -> response instanceof ControllerResponse.Refused refused
-                        ? failed(refused.message())
-                        : Task.of(true));
+                        ? Task.failed(refused.message())
+                        : Task.done());
     }
 
     private void reportHidden(List<String> names) {
@@ -116,9 +111,5 @@ final class BackupFollower {
                             + " of the same names: {}",
                     String.join(", ", names));
         hiddenNames = names;
-    }
-
-    private static <T> Task<T> failed(String reason) {
-        return Task.failed(Failure.Kind.UNAVAILABLE, reason);
     }
 }

@@ -81,7 +81,7 @@ final class BackupRetention {
     }
 
     /// A backup of another process may be the last backup of some topic too.
-    private Task<Boolean> updatePins(List<BackupKey> older, ClusterImage image) {
+    private Task<?> updatePins(List<BackupKey> older, ClusterImage image) {
         if (older.isEmpty()
                 || (!isLastPinned
                         && older.getLast().equals(lastKey)

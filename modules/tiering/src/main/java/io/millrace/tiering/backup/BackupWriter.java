@@ -115,28 +115,20 @@ final class BackupWriter {
     private Task<Backup> collect(Backup previous, long wallMs) {
         var stale = new ArrayList<String>();
         var schemas = schemaLog.read(previous.schemas());
-        var collected = GroupCollection.collect(cluster, previous.groups())
-                .flatMap(groups -> schemas.result().map(read -> {
-                    if (groups.stale() > 0)
-                        stale.add("%d groups, whose coordinators do not respond".formatted(groups.stale()));
-                    if (read instanceof Result.Failed<SchemaRecords>(var failure))
-                        stale.add("the topic _schemas (%s)".formatted(failure.message()));
-                    var records =
-                            read instanceof Result.Success<SchemaRecords>(var current) ? current : previous.schemas();
-                    return new Backup(
-                            cluster.image(),
-                            wallMs,
-                            config.tick().toMillis(),
-                            groups.groups(),
-                            records,
-                            cluster.topicDefaults());
-                }));
-        var completed = collected.then(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
-                ? new HistoryCollection(cluster, config, withoutMissingParts(previous), backup, stale)
-                        .run(nodeId, isUrgent, stored, schemaLog.reads())
-                : Task.of(backup));
-        completed.thenAccept(_ -> reportStale(stale));
-        return completed;
+        var collected = GroupCollection.collect(cluster, previous.groups()).flatMap(groups -> {
+            if (groups.stale() > 0) stale.add("%d groups, whose coordinators do not respond".formatted(groups.stale()));
+            schemas.onFailure(failure -> stale.add("the topic _schemas (%s)".formatted(failure.message())));
+            long tickMs = config.tick().toMillis();
+            return schemas.orElse(_ -> previous.schemas())
+                    .map(records -> new Backup(
+                            cluster.image(), wallMs, tickMs, groups.groups(), records, cluster.topicDefaults()));
+        });
+        return collected
+                .then(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
+                        ? new HistoryCollection(cluster, config, withoutMissingParts(previous), backup, stale)
+                                .run(nodeId, isUrgent, stored, schemaLog.reads())
+                        : Task.of(backup))
+                .andFinally(() -> reportStale(stale));
     }
 
     private Backup withoutMissingParts(Backup previous) {
@@ -174,7 +166,7 @@ final class BackupWriter {
         if (key.equals(lastKey) || existing.contains(key)) return Task.of(StoreClock.NONE);
 
         return stored.write(key, backup, permissions.mayWrite()).handle(result -> {
-            boolean isWritten = result instanceof Result.Success<Boolean>;
+            boolean isWritten = result instanceof Result.Success<?>;
             if (isWritten) {
                 lastKey = key;
                 last = backup;

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -125,12 +124,9 @@ public final class Backups {
         isComparing = true;
         var compared = access.holds().isCurrent() && access.check().mayWrite()
                 ? Task.done()
-                : newer.find().map(_ -> {
-                    startRound();
-                    return true;
-                });
+                : newer.find().onSuccess(_ -> startRound());
         compared.then(_ -> access.holds().refresh(access)).thenAccept(result -> {
-            if (!(result instanceof Result.Failed<Boolean>(var failure))) {
+            if (!(result instanceof Result.Failed<?>(var failure))) {
                 isComparing = false;
                 failedComparisons = 0;
                 return;
@@ -138,13 +134,12 @@ public final class Backups {
             failedComparisons = access.check().mayWrite() ? failedComparisons + 1 : 1;
             if (failedComparisons == LOGGED_FAILURES)
                 LOG.warn("the object store cannot be compared with the metadata: {}", failure.message());
-            access.after(Math.min(
-                            access.backoffNs(failedComparisons),
-                            access.config().tick().toNanos()))
-                    .thenAccept(_ -> {
-                        isComparing = false;
-                        compare();
-                    });
+            long pauseNs = Math.min(
+                    access.backoffNs(failedComparisons), access.config().tick().toNanos());
+            access.after(pauseNs).thenAccept(_ -> {
+                isComparing = false;
+                compare();
+            });
         });
     }
 
@@ -161,14 +156,13 @@ public final class Backups {
     }
 
     /// Fails unless a flush can work: the store responds and is this cluster's, and the quorum responds.
-    public Task<Boolean> probe() {
+    public Task<?> probe() {
         var owner = new StoredBackups(access.store(), access.loop(), access::onFileThread).owner();
         return access.latestImage()
-                .then(image -> owner.tryMap(id -> id.equals(image.clusterId())
-                                && !access.holds().isBehind()
-                        ? Result.of(true)
-                        : Result.failed(
-                                Failure.Kind.REFUSED, "the store is not this cluster's, or has a newer backup")));
+                .then(image -> owner.require(
+                        id -> id.equals(image.clusterId()) && !access.holds().isBehind(),
+                        Failure.Kind.REFUSED,
+                        "the store is not this cluster's, or has a newer backup"));
     }
 
     /// A flush that this node runs.
@@ -189,9 +183,7 @@ public final class Backups {
     /// The same, but the backup keeps recent commits even if leaders or coordinators are missing.
     Task<Long> takeUrgently() {
         writer.setUrgent(true);
-        var taken = takeNow();
-        taken.thenAccept(_ -> writer.setUrgent(false));
-        return taken;
+        return takeNow().andFinally(() -> writer.setUrgent(false));
     }
 
     /// The backup that has just been taken.
@@ -210,9 +202,7 @@ public final class Backups {
         isFlushing = !flushes.isEmpty();
         return runRound().result().map(result -> {
             var wallMs = result.<Long>flatMap(clock -> clock.backupWallMs() == 0
-                    ? Result.failed(
-                            Failure.Kind.UNAVAILABLE,
-                            "the store may have a newer backup; see `millrace storage status`")
+                    ? Result.failed("the store may have a newer backup; see `millrace storage status`")
                     : Result.of(clock.backupWallMs()));
             if (isFlushing) writer.pinLast();
             flushes.forEach(flush -> flush.complete(wallMs));
@@ -224,13 +214,13 @@ public final class Backups {
     private Task<StoreClock> runRound() {
         boolean isReadOnly = access.config().isReadOnly();
         if (!isReadOnly && !(access.check().mayWrite() && access.holds().isCurrent()))
-            return Task.failed(Failure.Kind.UNAVAILABLE, "the store cannot be used: " + access.uploadProblem());
+            return Task.failed("the store cannot be used: " + access.uploadProblem());
         var round = isReadOnly
                 ? follower.follow()
                 : writer.backUp(access.context().clock().wallMs());
         return round.mapResult(result -> {
             // a backup also needs listings, which the checks try only once
-            if (!isReadOnly) access.check().onPut(ObjectKeys.BACKUPS, result.map(_ -> true));
+            if (!isReadOnly) access.check().onPut(ObjectKeys.BACKUPS, result);
             var work = isReadOnly ? "following the backups" : "taking backups";
             switch (result) {
                 case Result.Success<StoreClock>(var clock) -> {
@@ -270,34 +260,30 @@ public final class Backups {
     /// the partitions are open and the coordinators loaded. Repeat it unless the failure is a refusal.
     ///
     /// @param backup that of the plan
-    public Task<Boolean> restoreState(Backup backup) {
+    public Task<?> restoreState(Backup backup) {
         if (!access.config().isReadOnly()) writer.onRestored(backup);
-        List<Supplier<Task<Boolean>>> steps = List.of(
-                () -> naming("the schemas", schemaLog.write(backup.schemas())),
-                () -> naming(
+        return naming("the schemas", schemaLog.write(backup.schemas()))
+                .then(_ -> naming(
                         "the offsets of groups",
-                        restoreGroups(backup.restoredGroups()).tryMap(GroupRestore::outcomeOf)),
-                () -> naming("the delayed records", restoreDelayed(backup, UnaryOperator.identity())));
-        return Task.forEach(steps, Supplier::get);
+                        restoreGroups(backup.restoredGroups()).tryMap(GroupRestore::outcomeOf)))
+                .then(_ -> naming("the delayed records", restoreDelayed(backup, UnaryOperator.identity())));
     }
 
-    private static Task<Boolean> naming(String part, Task<Boolean> work) {
-        return work.mapResult(result -> result instanceof Result.Failed<Boolean>(var failure)
-                ? Result.failed(failure.kind(), "%s (%s)".formatted(part, failure.message()))
-                : result);
+    private static Task<?> naming(String part, Task<?> work) {
+        return work.recover(failure -> Task.failed(failure.kind(), "%s (%s)".formatted(part, failure.message())));
     }
 
     /// Stores the delayed records that the backup of a plan owes. Can be repeated.
     ///
     /// @param newIds maps the id of a topic in the backup to its id here
-    public Task<Boolean> restoreDelayed(Backup backup, UnaryOperator<Uuid> newIds) {
+    public Task<?> restoreDelayed(Backup backup, UnaryOperator<Uuid> newIds) {
         var recent = backup.recent();
         if (recent == null || recent.targets().isEmpty()) return Task.done();
         return topics.createInternal(access.shard(), TopicNameRules.DELAYED_RECORDS)
                 .then(code -> code == Errors.NONE
                         ? DelayedRestore.write(
                                 cluster, new DelayLogStore(access.store(), access.loop()), backup, newIds)
-                        : LeaderReads.unavailable("their log cannot be created: " + code));
+                        : Task.failed("their log cannot be created: " + code));
     }
 
     /// See [SchemaRecords#versionsMissingIn].

@@ -127,14 +127,12 @@ public final class ClusterFlush {
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
     /// backup tells whether that matters.
-    private Task<Boolean> takeCut() {
-        return backups.takeNow().mapResult(result -> {
-            if (result instanceof Result.Success<Long>)
-                backups.last()
-                        .map(Backup::recent)
-                        .ifPresent(recent -> cut.putAll(recent.cuts().positions()));
-            return Result.of(true);
-        });
+    private Task<?> takeCut() {
+        return backups.takeNow()
+                .map(_ -> backups.last().map(Backup::recent))
+                .onSuccess(last ->
+                        last.ifPresent(recent -> cut.putAll(recent.cuts().positions())))
+                .handle(_ -> Task.done());
     }
 
     /// The wanted topics in which a restore from the last backup would give up commits from before the flush.
@@ -167,7 +165,7 @@ public final class ClusterFlush {
                 || image.remoteLogs().ofTopic(topic.id()).values().stream().anyMatch(RemoteLog::hasRecords);
     }
 
-    private Task<Boolean> askLeaders() {
+    private Task<?> askLeaders() {
         var image = access.image();
         var byLeader = new TreeMap<Integer, List<StorageQuery.Upload.Target>>();
         pending.keySet().removeIf(id -> image.partition(id).isEmpty());
@@ -251,7 +249,7 @@ public final class ClusterFlush {
                                 ? Task.done()
                                 : hasManifest(id).map(isThere -> isThere || missing.add(id))));
         return checked.result().map(result -> {
-            if (result instanceof Result.Failed<Boolean>(var failure))
+            if (result instanceof Result.Failed<?>(var failure))
                 problems.add("the backup could not be checked: " + failure.message());
             wanted.stream()
                     .filter(id -> access.holds().has(Hold.Reason.MISSING, id))
@@ -269,7 +267,7 @@ public final class ClusterFlush {
         var log = access.image().remoteLogs().of(id);
         var named = log.objects();
         if (named == null || !log.hasRecords()) return Task.done();
-        var stored = new StoredObjects(access.store(), access.loop(), id);
+        var stored = new StoredObjects(access, id);
         return ConfirmedRead.find(() -> stored.manifest(named.manifest()))
                 .map(found -> found.isPresent()
                         || !log.equals(access.image().remoteLogs().of(id)));

@@ -47,11 +47,11 @@ final class DelayedRestore {
     }
 
     /// See [Backups#restoreDelayed].
-    static Task<Boolean> write(ClusterClient cluster, DelayLogStore store, Backup backup, UnaryOperator<Uuid> newIds) {
+    static Task<?> write(ClusterClient cluster, DelayLogStore store, Backup backup, UnaryOperator<Uuid> newIds) {
         var recent = backup.recent();
         if (recent == null || recent.targets().isEmpty()) return Task.done();
         var topic = cluster.image().topic(TopicNameRules.DELAYED_RECORDS);
-        if (topic.isEmpty()) return LeaderReads.unavailable("their log does not exist yet");
+        if (topic.isEmpty()) return Task.failed("their log does not exist yet");
         var restore = new DelayedRestore(cluster, backup, topic.get(), newIds);
         return Task.forEach(
                 List.copyOf(recent.delayLogs().entrySet()),
@@ -59,7 +59,7 @@ final class DelayedRestore {
                         .then(_ -> restore.flush()));
     }
 
-    private Task<Boolean> add(DelayLogEntry.Stored original, List<LogRecord> records) {
+    private Task<?> add(DelayLogEntry.Stored original, List<LogRecord> records) {
         return Task.forEach(records, record -> {
             long bytes = BatchBuilder.maxSizeOf(record);
             return (pendingBytes + bytes > MAX_PENDING_BYTES ? flush() : Task.done()).map(_ -> {
@@ -73,14 +73,14 @@ final class DelayedRestore {
         });
     }
 
-    private Task<Boolean> flush() {
+    private Task<?> flush() {
         var batches = List.copyOf(pending.values());
         pending.clear();
         pendingBytes = 0;
         return Task.forEachConcurrently(batches, APPENDS_AT_A_TIME, this::append);
     }
 
-    private Task<Boolean> append(Pending owed) {
+    private Task<?> append(Pending owed) {
         var target = new PartitionId(
                 newIds.apply(owed.target().topicId()), owed.target().index());
         var log = new PartitionId(
@@ -93,6 +93,6 @@ final class DelayedRestore {
         var batch = new BatchBuilder().add(DelayLogCodec.encode(entry, backup.wallMs()));
         owed.records().forEach(batch::add);
         return cluster.append(log, batch.build())
-                .then(code -> code == Errors.NONE ? Task.done() : LeaderReads.unavailable(code.name()));
+                .then(code -> code == Errors.NONE ? Task.done() : Task.failed(code.name()));
     }
 }

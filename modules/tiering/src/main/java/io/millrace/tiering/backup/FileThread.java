@@ -1,6 +1,5 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.model.Failure;
 import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import java.io.IOException;
@@ -15,7 +14,7 @@ public interface FileThread {
             try {
                 return Task.completed(work.run());
             } catch (IOException e) {
-                return Task.failed(Failure.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+                return Task.failed(String.valueOf(e.getMessage()));
             }
         }
     };

@@ -158,32 +158,28 @@ final class HistoryCollection {
         var topic = backup.image().topic(TopicNameRules.DELAYED_RECORDS).orElse(null);
         if (topic == null) return Promise.completed(copies);
         var failures = new ArrayList<String>();
-        return Task.forEachConcurrently(
-                        IntStream.range(0, topic.partitions().size()).boxed().toList(), LOGS_AT_A_TIME, index -> {
-                            var known = before.delayLogs().getOrDefault(index, DelayLogCopy.EMPTY);
-                            var offsets = cut.sample().delayLogs().get(index);
-                            copies.put(index, new DelayLogCopy(known.parts(), false));
-                            if (offsets == null) return Task.done();
-                            var source = new DelayLogCopier.Source(
-                                    backup.image().clusterId(),
-                                    index,
-                                    offsets,
-                                    cut.wallMs(),
-                                    offset -> reads.batches(new PartitionId(topic.id(), index), offset));
-                            var copier = new DelayLogCopier(store, source, known, deliveredMs);
-                            return copier.run().mapResult(result -> {
-                                if (result instanceof Result.Failed<Boolean>(var failure))
-                                    failures.add(failure.message());
-                                copies.put(index, copier.copy());
-                                return Result.of(true);
-                            });
-                        })
-                .result()
-                .map(_ -> {
-                    if (!copies.values().stream().allMatch(DelayLogCopy::isCurrent))
-                        failures.add("not all are copied yet");
-                    if (!failures.isEmpty()) staleParts.add("delayed records (%s)".formatted(failures.getFirst()));
-                    return copies;
-                });
+        var indexes = IntStream.range(0, topic.partitions().size()).boxed().toList();
+        var copied = Task.forEachConcurrently(indexes, LOGS_AT_A_TIME, index -> {
+            var known = before.delayLogs().getOrDefault(index, DelayLogCopy.EMPTY);
+            var offsets = cut.sample().delayLogs().get(index);
+            copies.put(index, new DelayLogCopy(known.parts(), false));
+            if (offsets == null) return Task.done();
+            var source = new DelayLogCopier.Source(
+                    backup.image().clusterId(),
+                    index,
+                    offsets,
+                    cut.wallMs(),
+                    offset -> reads.batches(new PartitionId(topic.id(), index), offset));
+            var copier = new DelayLogCopier(store, source, known, deliveredMs);
+            return copier.run()
+                    .onFailure(failure -> failures.add(failure.message()))
+                    .andFinally(() -> copies.put(index, copier.copy()))
+                    .handle(_ -> Task.done());
+        });
+        return copied.result().map(_ -> {
+            if (!copies.values().stream().allMatch(DelayLogCopy::isCurrent)) failures.add("not all are copied yet");
+            if (!failures.isEmpty()) staleParts.add("delayed records (%s)".formatted(failures.getFirst()));
+            return copies;
+        });
     }
 }

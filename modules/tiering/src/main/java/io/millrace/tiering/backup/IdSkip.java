@@ -29,7 +29,7 @@ final class IdSkip {
     /// Skips once for as long as there are newer backups, although a running clone adds to them.
     ///
     /// @param newer the newest first
-    Task<Boolean> onCompared(List<BackupKey> newer) {
+    Task<?> onCompared(List<BackupKey> newer) {
         if (newer.isEmpty()) isDone = false;
         if (newer.isEmpty() || isDone || !access.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS))
             return Task.done();
@@ -41,15 +41,15 @@ final class IdSkip {
     }
 
     /// The epoch of that topic is what tells the registry of the loss.
-    private Task<Boolean> createSchemas(ClusterImage latest) {
+    private Task<?> createSchemas(ClusterImage latest) {
         if (latest.topic(TopicNameRules.SCHEMAS).isEmpty()) return Task.done();
         return topics.createSchemas(access.shard())
                 .then(code -> code == Errors.NONE
                         ? Task.done()
-                        : LeaderReads.unavailable("the topic _schemas cannot be created: " + code));
+                        : Task.failed("the topic _schemas cannot be created: " + code));
     }
 
-    private Task<Boolean> skip(ClusterImage latest) {
+    private Task<?> skip(ClusterImage latest) {
         var context = access.context();
         var command = new StoreCommand.SkipIds(
                 context.nodeId(),
@@ -57,9 +57,9 @@ final class IdSkip {
                 context.clock().wallMs());
         return context.peers().sendCommand(command, access.loop()).then(response -> {
             if (response instanceof ControllerResponse.Refused refused)
-                return LeaderReads.unavailable("the ids of the newer backups were not skipped: " + refused.message());
+                return Task.failed("the ids of the newer backups were not skipped: " + refused.message());
             isDone = true;
-            return access.latestImage().map(_ -> true);
+            return access.latestImage();
         });
     }
 }

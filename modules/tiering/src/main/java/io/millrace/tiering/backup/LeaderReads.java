@@ -59,10 +59,10 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
         return askLeader(id, ApiKeys.FETCH, FETCH_VERSION, request, FetchResponseData.class)
                 .then(response -> {
                     if (response.responses().isEmpty())
-                        return unavailable(Errors.forCode(response.errorCode()).name());
+                        return Task.failed(Errors.forCode(response.errorCode()).name());
                     var partition = response.responses().getFirst().partitions().getFirst();
                     var code = Errors.forCode(partition.errorCode());
-                    return code == Errors.NONE ? parse(partition, parser) : unavailable(code.name());
+                    return code == Errors.NONE ? parse(partition, parser) : Task.failed(code.name());
                 });
     }
 
@@ -84,13 +84,9 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
     <R extends ApiMessage> Task<R> askLeader(
             PartitionId id, ApiKeys api, int version, ApiMessage request, Class<R> type) {
         var state = cluster.image().partition(id).filter(PartitionState::hasLeader);
-        if (state.isEmpty()) return unavailable("it has no leader");
+        if (state.isEmpty()) return Task.failed("it has no leader");
         return cluster.send(state.get().leader(), api, version, request, type)
                 .then(response ->
-                        response.isPresent() ? Task.of(response.get()) : unavailable("its leader does not respond"));
-    }
-
-    static <T> Task<T> unavailable(String reason) {
-        return Task.failed(Failure.Kind.UNAVAILABLE, reason);
+                        response.isPresent() ? Task.of(response.get()) : Task.failed("its leader does not respond"));
     }
 }

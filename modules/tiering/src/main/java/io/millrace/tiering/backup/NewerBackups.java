@@ -3,7 +3,6 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import java.time.Instant;
@@ -45,10 +44,10 @@ public final class NewerBackups {
     /// skipped, so these cannot be discarded before.
     public Task<List<BackupKey>> find() {
         if (access.image().remoteLogs().isRecovering())
-            return Task.failed(Failure.Kind.UNAVAILABLE, "the recovered cluster has not read its newest backup yet");
+            return Task.failed("the recovered cluster has not read its newest backup yet");
         // an empty listing of a folder that is not mounted yet proves nothing
         if (!access.check().mayWrite())
-            return Task.failed(Failure.Kind.UNAVAILABLE, access.check().status().problem());
+            return Task.failed(access.check().status().problem());
         var compared =
                 stored.listOf(access.image().clusterId()).then(this::newerOf).map(this::report);
         return compared.then(newer -> ids.onCompared(newer).map(_ -> {
@@ -124,11 +123,10 @@ public final class NewerBackups {
                     : foundNs + SILENT_TICKS * access.config().tick().toNanos() - access.nowNs();
             return access.after(waitNs)
                     .then(_ -> find())
-                    .tryMap(second -> first.containsAll(second)
-                            ? Result.of(second)
-                            : Result.failed(
-                                    Failure.Kind.REFUSED,
-                                    "a clone of this cluster is running, and takes backups. Stop one of the two"));
+                    .require(
+                            first::containsAll,
+                            Failure.Kind.REFUSED,
+                            "a clone of this cluster is running, and takes backups. Stop one of the two");
         });
     }
 }

@@ -1,7 +1,5 @@
 package io.millrace.tiering.backup;
 
-import static io.millrace.tiering.backup.LeaderReads.unavailable;
-
 import io.millrace.client.read.CommittedRecords;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
@@ -62,13 +60,13 @@ final class SchemaLog {
     private Task<SchemaRecords> read(Uuid topic, OffsetRange left, Map<ByteBuffer, LogRecord> byKey, long bytes) {
         if (left.first() == left.end())
             return Task.of(new SchemaRecords(topic, left.end(), List.copyOf(byKey.values())));
-        if (bytes > MAX_BYTES) return unavailable("it has more than %d MiB".formatted(MAX_BYTES >> 20));
+        if (bytes > MAX_BYTES) return Task.failed("it has more than %d MiB".formatted(MAX_BYTES >> 20));
         var response = reads.fetch(
                 new PartitionId(topic, 0),
                 left.first(),
                 data -> CommittedRecords.of(data, left.first(), Integer.MAX_VALUE));
         return response.then(fetched -> {
-            if (fetched.nextOffset() <= left.first()) return unavailable("its leader does not send all records");
+            if (fetched.nextOffset() <= left.first()) return Task.failed("its leader does not send all records");
             long total = bytes;
             for (var message : fetched.messages()) {
                 var record = message.toLogRecord().copy();
@@ -100,20 +98,20 @@ final class SchemaLog {
                 .then(response -> {
                     var partition = response.topics().getFirst().partitions().getFirst();
                     var code = Errors.forCode(partition.errorCode());
-                    return code == Errors.NONE ? Task.of(partition.offset()) : unavailable(code.name());
+                    return code == Errors.NONE ? Task.of(partition.offset()) : Task.failed(code.name());
                 });
     }
 
     /// Appends what the topic lacks of `wanted`, so it can be repeated after any failure. Does nothing if the
     /// topic here is another one.
-    Task<Boolean> write(SchemaRecords wanted) {
-        if (cluster.image().topic(wanted.topic()).isEmpty()) return Task.of(true);
+    Task<?> write(SchemaRecords wanted) {
+        if (cluster.image().topic(wanted.topic()).isEmpty()) return Task.done();
         return read(SchemaRecords.NONE)
                 .then(present -> append(new PartitionId(wanted.topic(), 0), wanted.missingIn(present)));
     }
 
-    private Task<Boolean> append(PartitionId partition, List<LogRecord> records) {
-        if (records.isEmpty()) return Task.of(true);
+    private Task<?> append(PartitionId partition, List<LogRecord> records) {
+        if (records.isEmpty()) return Task.done();
         var batch = new BatchBuilder();
         int count = 0;
         for (long bytes = 0; count < records.size(); count++) {
@@ -123,6 +121,6 @@ final class SchemaLog {
         }
         var rest = records.subList(count, records.size());
         return cluster.append(partition, batch.build())
-                .then(code -> code == Errors.NONE ? append(partition, rest) : unavailable(code.name()));
+                .then(code -> code == Errors.NONE ? append(partition, rest) : Task.failed(code.name()));
     }
 }

@@ -98,7 +98,7 @@ public final class StoredBackups {
     /// The id of the cluster that owns the store; empty if none does.
     public Task<String> owner() {
         return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
-                .mapResult(result -> isMissing(result)
+                .mapResult(result -> result.hasFailed(Failure.Kind.NOT_FOUND)
                         ? Result.of("")
                         : result.map(
                                 bytes -> UTF_8.decode(bytes).toString().strip().replaceAll("[^\\w-]", "?")));
@@ -150,7 +150,7 @@ public final class StoredBackups {
 
     private Task<Decoded> read(BackupKey key) {
         return store.getAll(key.toString(), BackupCodec.MAX_BYTES, loop)
-                .handle(result -> isMissing(result)
+                .handle(result -> result.hasFailed(Failure.Kind.NOT_FOUND)
                         ? Task.<Decoded>of(new Decoded.Damaged("it is gone"))
                         : Task.completed(result)
                                 .then(bytes -> fileThread.run(() -> Result.of(BackupCodec.decode(bytes)))));
@@ -159,15 +159,16 @@ public final class StoredBackups {
     /// Succeeds when the store has returned the bytes that were written.
     ///
     /// @param mayWrite asked just before the request
-    Task<Boolean> write(BackupKey key, Backup backup, BooleanSupplier mayWrite) {
+    Task<?> write(BackupKey key, Backup backup, BooleanSupplier mayWrite) {
         return fileThread.run(() -> Result.of(BackupCodec.encode(backup))).then(bytes -> {
             if (!mayWrite.getAsBoolean())
                 return Task.failed(Failure.Kind.REFUSED, "the store belongs to another cluster");
-            var readBack = store.put(key.toString(), ObjectBody.of(bytes), loop)
-                    .then(_ -> store.getAll(key.toString(), bytes.length, loop));
-            return readBack.tryMap(stored -> stored.equals(ByteBuffer.wrap(bytes))
-                    ? Result.of(true)
-                    : Result.failed(Failure.Kind.INVALID, "the store returns other bytes than were written"));
+            return store.put(key.toString(), ObjectBody.of(bytes), loop)
+                    .then(_ -> store.getAll(key.toString(), bytes.length, loop))
+                    .require(
+                            ByteBuffer.wrap(bytes)::equals,
+                            Failure.Kind.INVALID,
+                            "the store returns other bytes than were written");
         });
     }
 
@@ -176,11 +177,7 @@ public final class StoredBackups {
         return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.BACKUPS, "pinned"));
     }
 
-    Task<Boolean> delete(BackupKey key) {
+    Task<?> delete(BackupKey key) {
         return store.delete(key.toString(), loop);
-    }
-
-    private static boolean isMissing(Result<?> result) {
-        return result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.NOT_FOUND;
     }
 }

@@ -108,7 +108,7 @@ final class CompactedObject {
 
     /// Stores the object, and adds it to the new manifest in place of its sources. A single source that has not
     /// changed stays as it is.
-    Task<Boolean> finish(ManifestChange change) {
+    Task<?> finish(ManifestChange change) {
         endChunk();
         var first = sources.getFirst();
         long lastAppendMs = sources.stream()

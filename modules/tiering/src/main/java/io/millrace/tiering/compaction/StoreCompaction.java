@@ -130,20 +130,20 @@ public final class StoreCompaction {
     ///
     /// @return false if no compaction is due
     public Task<Boolean> rewrite() {
-        var rewritten = context.manifests()
+        return context.manifests()
                 .load(leadership.id(), summary.manifest())
                 .then(manifest -> {
                     var measured = forEachObject(manifest.pages(), () -> !backlog.isComplete(), object -> {
                         backlog.add(object);
                         return Task.done();
                     });
-                    return measured.then(_ -> backlog.isDue() ? rewrite(manifest) : Task.of(false));
-                });
-        rewritten.thenAccept(_ -> closeOutput());
-        return rewritten;
+                    return measured.then(
+                            _ -> backlog.isDue() ? rewrite(manifest).map(_ -> true) : Task.of(false));
+                })
+                .andFinally(this::closeOutput);
     }
 
-    private Task<Boolean> rewrite(Manifest manifest) {
+    private Task<?> rewrite(Manifest manifest) {
         var values = serverValues(access);
         var codecs = access.context().codecs();
         long firstDirty = summary.compaction().end();
@@ -160,7 +160,7 @@ public final class StoreCompaction {
         return created.then(cleaner -> collectKeys(manifest, cleaner).then(_ -> clean(manifest, cleaner)));
     }
 
-    private Task<Boolean> collectKeys(Manifest manifest, BatchCleaner cleaner) {
+    private Task<?> collectKeys(Manifest manifest, BatchCleaner cleaner) {
         long firstDirty = cleaner.cleanedEnd();
         BooleanSupplier isOpen = () -> !cleaner.isFull() && cleaner.cleanedEnd() < backlog.endOffset();
         return forEachObject(manifest.pagesFrom(firstDirty), isOpen, object -> {
@@ -175,14 +175,11 @@ public final class StoreCompaction {
                                 for (var batch : content.batches()) cleaner.collectKeys(batch, isAborted.test(batch));
                                 return true;
                             }))
-                    .map(_ -> {
-                        cleaner.skipTo(object.offsets().end());
-                        return true;
-                    });
+                    .onSuccess(_ -> cleaner.skipTo(object.offsets().end()));
         });
     }
 
-    private Task<Boolean> clean(Manifest manifest, BatchCleaner cleaner) {
+    private Task<?> clean(Manifest manifest, BatchCleaner cleaner) {
         cleanedEnd = cleaner.cleanedEnd();
         passedEnd = summary.offsets().first();
         var cleaned = forEachObject(manifest.pages(), () -> passedEnd < cleanedEnd, object -> {
@@ -204,9 +201,9 @@ public final class StoreCompaction {
         return bytes <= access.config().sizes().objectBytes() && !(config.deletesOldSegments() && delaysExpiry);
     }
 
-    private Task<Boolean> clean(RemoteObject object, BatchCleaner cleaner) {
+    private Task<?> clean(RemoteObject object, BatchCleaner cleaner) {
         var open = compacting();
-        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return ManifestChange.interrupted();
         if (output == null) output = new CompactedObject(access, open.get(), cleaner, nowMs);
         var target = output;
         target.addSource(object);
@@ -220,11 +217,9 @@ public final class StoreCompaction {
                         content -> target.add(content, isLastObject && location.equals(locations.getLast()))));
     }
 
-    private Task<Boolean> finishOutput() {
+    private Task<?> finishOutput() {
         if (output == null) return Task.done();
-        var finished = output.finish(change);
-        finished.thenAccept(_ -> closeOutput());
-        return finished;
+        return output.finish(change).andFinally(this::closeOutput);
     }
 
     private void closeOutput() {
@@ -233,8 +228,8 @@ public final class StoreCompaction {
     }
 
     /// A compaction may take hours, so it does not end with the first request that fails.
-    private Task<Boolean> download(ChunkLocation location, int attempt, Downloads.Use<Boolean> use) {
-        if (compacting().isEmpty()) return Task.completed(ManifestChange.interrupted());
+    private Task<?> download(ChunkLocation location, int attempt, Downloads.Use<Boolean> use) {
+        if (compacting().isEmpty()) return ManifestChange.interrupted();
         var isUsed = new AtomicBoolean();
         return context.downloads()
                 .download(leadership.id(), location, content -> {
@@ -247,10 +242,10 @@ public final class StoreCompaction {
     }
 
     /// Commits the compacted objects, followed by the other objects of the current manifest.
-    public Task<Boolean> commit() {
+    public Task<?> commit() {
         var before = leadership.remote();
         var current = before.objects();
-        if (current == null) return Task.completed(ManifestChange.interrupted());
+        if (current == null) return ManifestChange.interrupted();
         var listed = context.manifests()
                 .load(leadership.id(), current.manifest())
                 .then(manifest -> {
@@ -262,22 +257,18 @@ public final class StoreCompaction {
                         return change.append(object);
                     });
                 });
-        return listed.then(_ -> {
-                    var progress =
-                            new ManifestSummary.Compaction(cleanedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
-                    return change.commit(
-                            before, new ManifestChange.Outcome(0, current.lastEpoch(), progress), this::compacting);
-                })
-                .map(_ -> {
-                    compacting()
-                            .ifPresent(partition -> LOG.info(
-                                    "compacted {} in the object store up to offset {}: {} bytes of {} remain",
-                                    partition,
-                                    cleanedEnd,
-                                    leadership.remote().bytes(),
-                                    current.bytes()));
-                    return true;
-                });
+        var committed = listed.then(_ -> {
+            var progress = new ManifestSummary.Compaction(cleanedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
+            return change.commit(
+                    before, new ManifestChange.Outcome(0, current.lastEpoch(), progress), this::compacting);
+        });
+        return committed.onSuccess(_ -> compacting()
+                .ifPresent(partition -> LOG.info(
+                        "compacted {} in the object store up to offset {}: {} bytes of {} remain",
+                        partition,
+                        cleanedEnd,
+                        leadership.remote().bytes(),
+                        current.bytes())));
     }
 
     private void addDirty(RemoteObject object) {
@@ -294,8 +285,7 @@ public final class StoreCompaction {
         return leadership.partition().filter(StoreCompaction::isCompacted);
     }
 
-    private Task<Boolean> forEachObject(
-            List<Page> pages, BooleanSupplier condition, Function<RemoteObject, Task<Boolean>> step) {
+    private Task<?> forEachObject(List<Page> pages, BooleanSupplier condition, Function<RemoteObject, Task<?>> step) {
         return context.manifests().forEachObject(leadership.id(), pages, condition, step);
     }
 }

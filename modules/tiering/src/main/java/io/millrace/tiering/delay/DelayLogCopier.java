@@ -1,6 +1,5 @@
 package io.millrace.tiering.delay;
 
-import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
@@ -52,7 +51,7 @@ public final class DelayLogCopier {
         this.buffered = new OffsetRange(first, first);
     }
 
-    public Task<Boolean> run() {
+    public Task<?> run() {
         return Task.whileTrue(
                 () -> !isCurrent() && newParts < MAX_NEW_PARTS,
                 () -> source.fetch().apply(buffered.end()).then(this::onFetched));
@@ -78,7 +77,7 @@ public final class DelayLogCopier {
                 && part.offsets().first() >= source.offsets().first();
     }
 
-    private Task<Boolean> onFetched(ByteBuffer bytes) {
+    private Task<?> onFetched(ByteBuffer bytes) {
         long end = buffered.end();
         int length = 0;
         while (bytes.limit() - length >= RecordBatch.HEADER_BYTES
@@ -90,8 +89,7 @@ public final class DelayLogCopier {
             length += batch.sizeBytes();
             end = batch.endOffset();
         }
-        if (end <= buffered.end())
-            return Task.failed(Failure.Kind.UNAVAILABLE, "its leader has sent no intact batch at offset " + end);
+        if (end <= buffered.end()) return Task.failed("its leader has sent no intact batch at offset " + end);
         var whole = new byte[length];
         bytes.get(0, whole);
         batches.writeBytes(whole);
@@ -99,7 +97,7 @@ public final class DelayLogCopier {
         return batches.size() >= PART_BYTES || end >= source.offsets().end() ? writePart() : Task.done();
     }
 
-    private Task<Boolean> writePart() {
+    private Task<?> writePart() {
         var name = "%s/%s-%s-%s".formatted(source.index(), buffered.first(), buffered.end(), source.wallMs());
         return store.write(source.clusterId(), name, buffered, batches.toByteArray())
                 .map(part -> {

@@ -56,7 +56,7 @@ public final class DelayLogSweep {
         deleteDue().then(_ -> findUnnamed(named)).thenAccept(result -> {
             isRunning = false;
             nextSweepNs = access.nowNs() + access.config().deleteDelay().toNanos() / 2;
-            if (result instanceof Result.Failed<Boolean>(var failure))
+            if (result instanceof Result.Failed<?>(var failure))
                 LOG.warn("old delayed records cannot be deleted from the object store now: {}", failure.message());
         });
     }
@@ -66,7 +66,7 @@ public final class DelayLogSweep {
         dueMs.clear();
     }
 
-    private Task<Boolean> deleteDue() {
+    private Task<?> deleteDue() {
         return Task.forEachConcurrently(
                 List.copyOf(dueMs.keySet()),
                 DELETIONS_AT_A_TIME,
@@ -75,7 +75,7 @@ public final class DelayLogSweep {
                         : Task.done());
     }
 
-    private Task<Boolean> findUnnamed(Set<String> named) {
+    private Task<?> findUnnamed(Set<String> named) {
         var prefix = DelayLogStore.prefix(access.image().clusterId());
         var missing = new HashSet<>(named);
         var unnamed = new ArrayList<String>();
@@ -96,7 +96,7 @@ public final class DelayLogSweep {
         });
     }
 
-    private Task<Boolean> retire(List<String> unnamed) {
+    private Task<?> retire(List<String> unnamed) {
         return Retirements.expired(access, ObjectKeys.DELAYED, unnamed, DelayLogSweep::idOf)
                 .then(expired -> {
                     expired.forEach(key -> dueMs.putIfAbsent(key, access.deletionDueMs()));

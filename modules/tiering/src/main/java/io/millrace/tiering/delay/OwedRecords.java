@@ -42,7 +42,7 @@ public final class OwedRecords {
 
     /// Takes the owed records of one batch, with the offsets that they have in the copy.
     public interface Sink {
-        Task<Boolean> accept(Stored entry, List<LogRecord> records);
+        Task<?> accept(Stored entry, List<LogRecord> records);
     }
 
     private record Batch(DelayLogEntry entry, List<LogRecord> records) {
@@ -89,7 +89,7 @@ public final class OwedRecords {
                 .map(_ -> owed.intact);
     }
 
-    private Task<Boolean> findDeliveries(DelayLogCopy.Part part) {
+    private Task<?> findDeliveries(DelayLogCopy.Part part) {
         return ConfirmedRead.find(() -> store.read(part)).then(found -> {
             if (found.isEmpty()) return Task.done();
             intact.add(part);
@@ -107,7 +107,7 @@ public final class OwedRecords {
         return last != null && last.covers(entry.producerId(), entry.baseSequence());
     }
 
-    private Task<Boolean> replay(Batch batch) {
+    private Task<?> replay(Batch batch) {
         if (batch.entry() instanceof Delivered entry && !isRestored(entry, batch)) return Task.done();
         if (batch.entry() instanceof Stored entry && entry.source().isTransactional())
             open.computeIfAbsent(new Transaction(entry.target(), entry.source().producerId()), _ -> new ArrayList<>())
@@ -143,7 +143,7 @@ public final class OwedRecords {
         if (batches.isEmpty()) open.remove(transaction);
     }
 
-    private Task<Boolean> emit(Batch batch, Sink sink) {
+    private Task<?> emit(Batch batch, Sink sink) {
         if (!(batch.entry() instanceof Stored entry) || !targets.containsKey(entry.target())) return Task.done();
         var ofTarget = undelivered.computeIfAbsent(entry.target(), schedule::undelivered);
         var owed = new ArrayList<LogRecord>();
@@ -161,12 +161,12 @@ public final class OwedRecords {
         return range != null && offset < range.getValue();
     }
 
-    private Task<Boolean> forEachIntact(Function<Batch, Task<Boolean>> step) {
+    private Task<?> forEachIntact(Function<Batch, Task<?>> step) {
         return Task.forEach(
                 intact, part -> ConfirmedRead.run(() -> store.read(part)).then(bytes -> forEachBatch(bytes, step)));
     }
 
-    private static Task<Boolean> forEachBatch(ByteBuffer bytes, Function<Batch, Task<Boolean>> step) {
+    private static Task<?> forEachBatch(ByteBuffer bytes, Function<Batch, Task<?>> step) {
         return Task.forEach(
                 new ChunkContent(bytes, List.of()).batches(),
                 batch -> batch.isControl()

@@ -63,7 +63,7 @@ public final class DeletedTopics {
     /// A topic whose objects cannot be deleted holds up neither the other topics, nor those that are deleted later.
     private void run(ClusterImage image) {
         isRunning = true;
-        var outcomes = new ArrayList<Result<Boolean>>();
+        var outcomes = new ArrayList<Result<?>>();
         var expired = access.store()
                 .listAllFolders(ObjectKeys.TOPICS, access.loop())
                 .then(folders -> Retirements.expired(
@@ -78,7 +78,7 @@ public final class DeletedTopics {
                 topics, topic -> deleteObjects(topic).mapResult(result -> Result.of(outcomes.add(result)))));
         tried.then(_ -> Task.forEach(outcomes, Task::completed)).thenAccept(result -> {
             isRunning = false;
-            if (result instanceof Result.Failed<Boolean>(var failure)) {
+            if (result instanceof Result.Failed<?>(var failure)) {
                 if (!isFailing) LOG.warn("the objects of deleted topics cannot be deleted now: {}", failure.message());
             } else planned = null;
             isFailing = planned != null;
@@ -87,7 +87,7 @@ public final class DeletedTopics {
     }
 
     /// What a restore has not adopted stays, and so do the notes that say so.
-    private Task<Boolean> deleteObjects(Uuid topic) {
+    private Task<?> deleteObjects(Uuid topic) {
         var prefix = ObjectKeys.prefix(topic);
         var leftovers = new Leftovers(access);
         var deleted = deleteBelow(prefix, page -> leftovers.select(page, false));
@@ -96,7 +96,7 @@ public final class DeletedTopics {
                 : deleteBelow(access.note(prefix, "").key(), page -> Task.of(page)));
     }
 
-    private Task<Boolean> deleteBelow(String prefix, Function<List<Listing.Entry>, Task<List<Listing.Entry>>> filter) {
+    private Task<?> deleteBelow(String prefix, Function<List<Listing.Entry>, Task<List<Listing.Entry>>> filter) {
         return access.store()
                 .forEachPage(
                         prefix,

@@ -76,7 +76,7 @@ final class Expiry {
     }
 
     /// Commits nothing if the settings have changed meanwhile.
-    Task<Boolean> run() {
+    Task<?> run() {
         var listed = context.manifests()
                 .load(leadership.id(), summary.manifest())
                 .then(manifest -> {
@@ -85,17 +85,17 @@ final class Expiry {
                     return Task.forEach(pages, () -> !hasKeptObject, this::trim)
                             .then(_ -> change.keep(pages.subList(pageCount, pages.size())));
                 });
-        var committed = listed.then(_ -> change.commit(
-                before,
-                new ManifestChange.Outcome(droppedEnd, summary.lastEpoch(), summary.compaction()),
-                () -> leadership
-                        .partition()
-                        .filter(partition -> partition.tiers().logConfig().equals(config))));
-        committed.thenAccept(_ -> change.close());
-        return committed;
+        return listed.then(_ -> change.commit(
+                        before,
+                        new ManifestChange.Outcome(droppedEnd, summary.lastEpoch(), summary.compaction()),
+                        () -> leadership
+                                .partition()
+                                .filter(partition ->
+                                        partition.tiers().logConfig().equals(config))))
+                .andFinally(change::close);
     }
 
-    private Task<Boolean> trim(Page page) {
+    private Task<?> trim(Page page) {
         pageCount++;
         change.drop(page);
         return context.manifests().forEachObject(leadership.id(), List.of(page), () -> true, object -> {

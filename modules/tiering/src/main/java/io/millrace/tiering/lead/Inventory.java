@@ -3,7 +3,6 @@ package io.millrace.tiering.lead;
 import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.replica.Partition;
 import io.millrace.store.Listing;
@@ -50,7 +49,7 @@ final class Inventory {
     private Inventory(StoreAccess access, Leadership leadership, long endedIds) {
         this.access = access;
         this.leadership = leadership;
-        this.stored = new StoredObjects(access.store(), access.loop(), leadership.id());
+        this.stored = new StoredObjects(access, leadership.id());
         this.remote = leadership.remote();
         this.endedIds = endedIds;
     }
@@ -76,19 +75,18 @@ final class Inventory {
                 .map(_ -> inventory);
     }
 
-    private Task<Boolean> loadNamed() {
+    private Task<?> loadNamed() {
         var summary = remote.objects();
         if (summary == null) return Task.done();
-        return stored.contents(summary.manifest()).map(contents -> {
+        return stored.contents(summary.manifest()).onSuccess(contents -> {
             named = contents;
             contents.ifPresent(
                     found -> storedEpochs = EpochHistory.of(found.manifest().epochs()));
             storedEnd = remote.endOffset();
-            return true;
         });
     }
 
-    private Task<Boolean> compare(Map<String, Long> listed) {
+    private Task<?> compare(Map<String, Long> listed) {
         if (lacksManifest()) return Task.done();
         var needed = Manifest.objectsFrom(
                 named.map(StoredObjects.Contents::objects).orElse(List.of()), remote.startOffset());
@@ -98,7 +96,7 @@ final class Inventory {
         });
     }
 
-    private Task<Boolean> classifyUnnamed(Map<String, Long> listed, NamedObjects ids) {
+    private Task<?> classifyUnnamed(Map<String, Long> listed, NamedObjects ids) {
         var unnamed = listed.entrySet().stream()
                 .map(entry -> new Listing.Entry(entry.getKey(), entry.getValue()))
                 .filter(entry -> !ids.contains(idOf(entry)))
@@ -108,18 +106,17 @@ final class Inventory {
                 .then(adoption -> Task.forEach(unnamed, entry -> classify(entry, adoption)));
     }
 
-    private Task<Boolean> classify(Listing.Entry entry, Adoption adoption) {
+    private Task<?> classify(Listing.Entry entry, Adoption adoption) {
         var id = idOf(entry);
         boolean isOwn = leadership.ids().contains(id);
         boolean isLeftOver = adoption.excludes(id);
         var isUnknown = isOwn || isLeftOver || !ObjectKeys.Kind.MANIFEST.matches(entry.key())
                 ? Task.of(false)
                 : isOfOtherHistory(id);
-        return isUnknown.map(unknown -> {
+        return isUnknown.onSuccess(unknown -> {
             hasUnknownRecords |= unknown;
             if (!unknown && !isLeftOver && leadership.ids().isBefore(id, endedIds)) retired.add(entry);
             else if (!isOwn) foreign.add(entry);
-            return true;
         });
     }
 
@@ -128,9 +125,9 @@ final class Inventory {
         // an epoch has one leader, unless metadata was lost
         if (manifest.leaderEpoch() == leadership.ids().leaderEpoch()) return Task.done();
         return ConfirmedRead.find(() -> stored.refOf(manifest).then(stored::manifest))
-                .tryMap(found -> leadership
+                .then(found -> leadership
                         .partition()
-                        .map(partition -> Result.of(found.isPresent() && !hasRecordsOf(found.get(), partition)))
+                        .map(partition -> Task.of(found.isPresent() && !hasRecordsOf(found.get(), partition)))
                         .orElseGet(ManifestChange::interrupted));
     }
 
@@ -153,12 +150,12 @@ final class Inventory {
     /// @param replaceableMs before a backup of this time, no object of [#remote] was deleted
     private Task<Inventory> confirm(long replaceableMs) {
         if (isComplete() && foreign.isEmpty()) return Task.of(this);
-        return access.latestImage().tryMap(image -> {
+        return access.latestImage().then(image -> {
             boolean mayBeReplaced = !leadership.remote().equals(remote)
                     && image.remoteLogs().clock().backupMs() >= replaceableMs;
             return leadership.isOver() || (mayBeReplaced && !isComplete())
                     ? ManifestChange.interrupted()
-                    : Result.of(this);
+                    : Task.of(this);
         });
     }
 

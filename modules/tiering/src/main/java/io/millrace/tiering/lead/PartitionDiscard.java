@@ -42,8 +42,7 @@ record PartitionDiscard(WriteContext context, Leadership leadership, Permits tra
             return Inventory.preview(context.access(), leadership, repair).then(after -> delete(after, lost));
         context.garbage().forget(Set.of(leadership.id()));
         var repaired = new Upload(context, leadership, transfers).run(repair).then(_ -> inventory());
-        return repaired.then(
-                after -> after.isComplete() ? delete(after, lost) : Task.completed(ManifestChange.interrupted()));
+        return repaired.then(after -> after.isComplete() ? delete(after, lost) : ManifestChange.interrupted());
     }
 
     private Task<StorageAnswer.Discarded> delete(Inventory inventory, long lostOffsets) {
@@ -52,7 +51,7 @@ record PartitionDiscard(WriteContext context, Leadership leadership, Permits tra
                         .map(_ -> deleted.plus(new StorageAnswer.Discarded(1, 0, 0, lostOffsets))));
     }
 
-    private Task<Boolean> release(Inventory inventory) {
+    private Task<?> release(Inventory inventory) {
         var access = context.access();
         return Adoption.extend(inventory.stored(), access.image().clusterId(), inventory.namedIds())
                 .then(_ -> Task.forEach(

@@ -188,11 +188,11 @@ final class PartitionLeader {
         return access.nowNs() - timeNs >= 0;
     }
 
-    private void runChange(String problem, Supplier<Task<Boolean>> change) {
+    private void runChange(String problem, Supplier<Task<?>> change) {
         changeFirstId = leadership.ids().count();
         turns.changes().run(1, change).thenAccept(result -> {
             changeFirstId = NO_ID;
-            if (result instanceof Result.Failed<Boolean>(var failure)) {
+            if (result instanceof Result.Failed<?>(var failure)) {
                 nextChangeNs = access.nowNs() + access.backoffNs(++failures);
                 lastFailure = failure.message();
                 if (failures == LOGGED_FAILURES && failure.isOfObject()) nextSweepNs = access.nowNs();
@@ -206,13 +206,12 @@ final class PartitionLeader {
         });
     }
 
-    private Task<Boolean> upload() {
+    private Task<?> upload() {
         long startedNs = access.nowNs();
         return new Upload(context, leadership, turns.transfers())
                 .run(compactionFirstId == NO_ID)
-                .map(hasCaughtUp -> {
+                .onSuccess(hasCaughtUp -> {
                     if (hasCaughtUp) uploads.onCaughtUp(startedNs);
-                    return true;
                 });
     }
 
@@ -223,11 +222,11 @@ final class PartitionLeader {
                 && Expiry.isDue(partition, summary, access.time().nowMs());
     }
 
-    private Task<Boolean> expire() {
+    private Task<?> expire() {
         var open = leadership.partition();
         var summary = leadership.remote().objects();
         return open.isEmpty() || summary == null
-                ? Task.completed(ManifestChange.interrupted())
+                ? ManifestChange.interrupted()
                 : new Expiry(context, leadership, open.get(), summary).run();
     }
 
@@ -238,17 +237,17 @@ final class PartitionLeader {
     }
 
     /// Needs no store, so it also works if the store is gone for good. The next sweep finds the objects.
-    private Task<Boolean> dropAll() {
+    private Task<?> dropAll() {
         var remote = leadership.remote();
         var summary = remote.objects();
         var open = leadership.partition().filter(partition -> summary != null && isAllDeleted(partition, summary));
-        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return ManifestChange.interrupted();
         var tiers = open.get().tiers();
         long start = remote.hasRecords() ? Math.min(remote.endOffset(), tiers.firstOffsetOnAllReplicas()) : 0;
         return tiers.commit(leadership.ids().leaderEpoch(), start, new StoreCommand.Replacement(remote.version(), null))
-                .tryMap(isCommitted -> {
+                .then(isCommitted -> {
                     nextSweepNs = access.nowNs();
-                    return isCommitted ? Result.of(true) : ManifestChange.<Boolean>interrupted();
+                    return isCommitted ? Task.done() : ManifestChange.interrupted();
                 });
     }
 
@@ -265,7 +264,7 @@ final class PartitionLeader {
                 Shards.execute(access.shard(), this::poll);
                 return;
             }
-            if (result instanceof Result.Failed<Boolean>(var failure) && !leadership.isOver()) {
+            if (result instanceof Result.Failed<?>(var failure) && !leadership.isOver()) {
                 LOG.warn(
                         "partition {} cannot be compacted in the object store now: {}",
                         leadership.name(),
@@ -276,15 +275,13 @@ final class PartitionLeader {
         });
     }
 
-    private Task<Boolean> commitCompaction() {
+    private Task<?> commitCompaction() {
         var compaction = Objects.requireNonNull(compacted);
         compacted = null;
-        var committed = compaction.commit();
-        committed.thenAccept(_ -> {
+        return compaction.commit().andFinally(() -> {
             endCompaction(compaction);
             if (mayHaveInherited) nextSweepNs = access.nowNs();
         });
-        return committed;
     }
 
     private void endCompaction(StoreCompaction compaction) {
@@ -311,7 +308,7 @@ final class PartitionLeader {
                 .thenAccept(result -> {
                     isSweeping = false;
                     wasHeld = access.holds().has(Hold.Reason.MISSING, leadership.id());
-                    if (result instanceof Result.Failed<Boolean>(var failure) && failure.isOfObject())
+                    if (result instanceof Result.Failed<?>(var failure) && failure.isOfObject())
                         LOG.warn("partition {} cannot be swept: {}", leadership.name(), failure.message());
                     boolean isComplete = result.equals(Result.of(true)) && nextSweepNs == scheduledNs && !wasHeld;
                     var pause = isComplete
@@ -323,7 +320,7 @@ final class PartitionLeader {
 
     private <T> Task<T> withInventory(Function<Inventory, Task<T>> work) {
         return turns.sweeps().run(1, () -> {
-            if (leadership.isOver()) return Task.completed(ManifestChange.<T>interrupted());
+            if (leadership.isOver()) return ManifestChange.interrupted();
             long endedIds = Math.min(leadership.ids().count(), Math.min(changeFirstId, compactionFirstId));
             return Inventory.take(access, leadership, endedIds).then(work);
         });
@@ -336,15 +333,14 @@ final class PartitionLeader {
             var idle = Task.whileTrue(
                     () -> Math.min(changeFirstId, compactionFirstId) != NO_ID && !leadership.isOver(),
                     () -> access.after(access.backoffNs(1)).asTask());
-            var discarded = idle.then(_ -> new PartitionDiscard(context, leadership, turns.transfers(), query).run());
-            discarded.thenAccept(_ -> {
-                isDiscarding = false;
-                if (query.isDryRun()) return;
-                failures = 0;
-                nextChangeNs = access.nowNs();
-                nextSweepNs = access.nowNs();
-            });
-            return discarded;
+            return idle.then(_ -> new PartitionDiscard(context, leadership, turns.transfers(), query).run())
+                    .andFinally(() -> {
+                        isDiscarding = false;
+                        if (query.isDryRun()) return;
+                        failures = 0;
+                        nextChangeNs = access.nowNs();
+                        nextSweepNs = access.nowNs();
+                    });
         });
     }
 

@@ -35,9 +35,9 @@ final class Repair {
     /// Changes nothing.
     static Task<Repair> plan(StoreAccess access, Leadership leadership) {
         var open = leadership.partition();
-        if (open.isEmpty() || leadership.isOver()) return Task.completed(ManifestChange.interrupted());
+        if (open.isEmpty() || leadership.isOver()) return ManifestChange.interrupted();
         var repair = new Repair(leadership, open.get());
-        var stored = new StoredObjects(access.store(), access.loop(), leadership.id());
+        var stored = new StoredObjects(access, leadership.id());
         var found = IntactLogSearch.run(stored, access.image(), true).then(RestoredLog::contents);
         return found.then(contents -> {
             contents.ifPresent(best -> repair.epochs = best.manifest().epochs());

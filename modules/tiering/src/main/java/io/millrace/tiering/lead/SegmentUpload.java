@@ -61,18 +61,17 @@ final class SegmentUpload {
     /// @param firstOffset the first offset that the object is to cover
     Task<RemoteObject> run(ManifestChange change, TransferPace pace, long firstOffset) {
         var verified = Task.whileTrue(() -> !export.isDone() && !builder.isFull(), () -> readNextChunk(pace))
-                .mapResult(this::checkLog);
-        var written = verified.then(_ -> change.writeObject(
-                new OffsetRange(firstOffset, export.nextOffset()),
-                times,
-                builder.chunks(),
-                () -> builder.body(export.file(), export.firstPositionBytes())));
-        written.thenAccept(_ -> export.close());
-        return written;
+                .handle(this::checkLog);
+        return verified.then(_ -> change.writeObject(
+                        new OffsetRange(firstOffset, export.nextOffset()),
+                        times,
+                        builder.chunks(),
+                        () -> builder.body(export.file(), export.firstPositionBytes())))
+                .andFinally(export::close);
     }
 
     /// The first chunk does not wait: it is all that the upload of a quiet partition has, and mostly small.
-    private Task<Boolean> readNextChunk(TransferPace pace) {
+    private Task<?> readNextChunk(TransferPace pace) {
         long delayNs = builder.chunks().isEmpty()
                 ? 0
                 : pace.delayNs(access.config().sizes().chunkBytes());
@@ -91,10 +90,10 @@ final class SegmentUpload {
         return Result.of(true);
     }
 
-    private Result<Boolean> checkLog(Result<Boolean> read) {
+    private Task<?> checkLog(Result<Boolean> read) {
         if (partition.isOffline() || !partition.tiers().local().isUnchanged(export))
             return ManifestChange.interrupted();
         if (corruption != null) partition.tiers().onCorruptBatch(export.nextOffset(), corruption);
-        return read;
+        return Task.completed(read);
     }
 }

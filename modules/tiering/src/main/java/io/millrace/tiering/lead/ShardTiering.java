@@ -233,7 +233,7 @@ public final class ShardTiering implements WakeSchedule.Duty {
                         ? partition
                                 .usage()
                                 .keepOpenFor(leaderOf(partition).discard(query).result())
-                        : Promise.completed(ManifestChange.interrupted()));
+                        : ManifestChange.<StorageAnswer.Discarded>interrupted().result());
     }
 
     /// Runs on the loop. Uploads that are under way are abandoned.

@@ -3,7 +3,6 @@ package io.millrace.tiering.lead;
 import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Task;
 import io.millrace.replica.Partition;
@@ -56,23 +55,23 @@ final class Upload {
     /// @return whether the upload has reached the last stable offset of its start
     Task<Boolean> run(boolean mayRewriteLast) {
         var open = copying();
-        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return ManifestChange.interrupted();
         targetOffset = open.get().lastStableOffset();
         long firstOffset = UploadSchedule.nextOffset(open.get());
         if (firstOffset >= targetOffset) return Task.done();
         var objects = before.objects();
         var written = objects == null ? begin(open.get(), firstOffset) : continueAfter(objects, mayRewriteLast);
-        var committed = written.then(
-                _ -> commit(objects == null ? firstOffset : objects.compaction().end()));
-        committed.thenAccept(_ -> change.close());
-        return committed.map(_ -> endOffset >= targetOffset);
+        return written.then(_ -> commit(
+                        objects == null ? firstOffset : objects.compaction().end()))
+                .andFinally(change::close)
+                .map(_ -> endOffset >= targetOffset);
     }
 
     /// Uploads again what the store has lost, and replaces the whole manifest. A sweep finds what that has named.
-    Task<Boolean> run(Repair repair) {
+    Task<?> run(Repair repair) {
         var summary = before.objects();
         var open = leadership.partition();
-        if (summary == null || open.isEmpty()) return Task.completed(ManifestChange.interrupted());
+        if (summary == null || open.isEmpty()) return ManifestChange.interrupted();
         isRepair = true;
         // the objects may be from before the last compaction
         var uncompacted =
@@ -83,10 +82,9 @@ final class Upload {
         change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(endOffset, targetOffset)));
         var written = Task.forEach(repair.objects(), change::append)
                 .then(_ -> Task.whileTrue(() -> endOffset < targetOffset, this::uploadSegments));
-        var committed = written.then(_ -> change.commit(
-                before, new ManifestChange.Outcome(0, summary.lastEpoch(), uncompacted), leadership::partition));
-        committed.thenAccept(_ -> change.close());
-        return committed;
+        return written.then(_ -> change.commit(
+                        before, new ManifestChange.Outcome(0, summary.lastEpoch(), uncompacted), leadership::partition))
+                .andFinally(change::close);
     }
 
     private Optional<Partition> copying() {
@@ -98,14 +96,14 @@ final class Upload {
     /// Each replica has compacted its own log so far. If the next leader continued the first upload, its log might
     /// lack the tombstone for a value that this leader has uploaded. So all of a compacted log is committed at
     /// once.
-    private Task<Boolean> begin(Partition partition, long firstOffset) {
+    private Task<?> begin(Partition partition, long firstOffset) {
         endOffset = firstOffset;
         return partition.tiers().logConfig().compaction().isEnabled()
                 ? Task.whileTrue(() -> endOffset < targetOffset, this::uploadSegments)
                 : uploadSegments();
     }
 
-    private Task<Boolean> continueAfter(ManifestSummary objects, boolean mayRewriteLast) {
+    private Task<?> continueAfter(ManifestSummary objects, boolean mayRewriteLast) {
         endOffset = objects.offsets().end();
         dirtyBytes = objects.compaction().dirtyBytes();
         dirtySinceMs = objects.compaction().dirtySinceMs();
@@ -137,13 +135,13 @@ final class Upload {
     }
 
     /// Uploads the segment at [#endOffset], and the closed segments after it that are due too.
-    private Task<Boolean> uploadSegments() {
+    private Task<?> uploadSegments() {
         var open = copying();
-        if (open.isEmpty()) return Task.completed(ManifestChange.interrupted());
+        if (open.isEmpty()) return ManifestChange.interrupted();
         var partition = open.get();
         var local = partition.tiers().local();
         long offset = Math.max(endOffset, partition.tiers().localStartOffset());
-        if (offset >= targetOffset) return Task.completed(ManifestChange.interrupted());
+        if (offset >= targetOffset) return ManifestChange.interrupted();
         if (offset > Math.max(endOffset, partition.logStartOffset()))
             LOG.error(
                     "partition {}: the offsets {} to {} are neither in the object store nor in this log",
@@ -180,19 +178,17 @@ final class Upload {
     }
 
     /// While another replica may have the records, the upload waits for it.
-    private Task<Boolean> skipCorruptRecords(Partition partition, long offset) {
+    private Task<?> skipCorruptRecords(Partition partition, long offset) {
         if (partition.state().replicas().size() > 1)
-            return Task.failed(
-                    Failure.Kind.UNAVAILABLE,
-                    "the records at offset %d are corrupt, and no other replica has restored them yet"
-                            .formatted(offset));
+            return Task.failed("the records at offset %d are corrupt, and no other replica has restored them yet"
+                    .formatted(offset));
         var local = partition.tiers().local();
         var offsets = new OffsetRange(endOffset, Math.min(local.endOfCorruptRecords(offset), targetOffset));
         return append(change.lostRecords(offsets, SegmentUpload.times(context.access(), local.segmentAt(offset))));
     }
 
     /// An object does not join the manifest if the object before it has ended early.
-    private Task<Boolean> append(RemoteObject object) {
+    private Task<?> append(RemoteObject object) {
         if (object.offsets().first() != endOffset) {
             change.drop(object);
             return Task.done();
@@ -203,9 +199,9 @@ final class Upload {
         return change.append(object);
     }
 
-    private Task<Boolean> commit(long compactedEnd) {
+    private Task<?> commit(long compactedEnd) {
         var open = copying();
-        if (open.isEmpty() || endOffset <= before.endOffset()) return Task.completed(ManifestChange.interrupted());
+        if (open.isEmpty() || endOffset <= before.endOffset()) return ManifestChange.interrupted();
         change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(before.endOffset(), endOffset)));
         var compaction = new ManifestSummary.Compaction(compactedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
         return change.commit(

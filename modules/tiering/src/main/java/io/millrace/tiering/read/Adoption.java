@@ -47,12 +47,12 @@ public final class Adoption {
                 .map(Adoption::new);
     }
 
-    public Task<Boolean> write(StoredObjects stored, String clusterId) {
+    public Task<?> write(StoredObjects stored, String clusterId) {
         return stored.note(clusterId, NAME).write(numbers);
     }
 
     /// Adopts further objects, so that they are deleted when they are retired.
-    public static Task<Boolean> extend(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
+    public static Task<?> extend(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
         return read(stored, clusterId).then(before -> {
             var numbers = LongStream.concat(
                             LongStream.of(before.numbers),

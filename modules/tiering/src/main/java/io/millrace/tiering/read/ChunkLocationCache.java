@@ -66,7 +66,7 @@ final class ChunkLocationCache {
     }
 
     /// Completes at once if the manifest and its page are in memory.
-    Task<Boolean> load(PartitionId partition, Position position) {
+    Task<?> load(PartitionId partition, Position position) {
         var collection = new ChunkCollection(position.offset());
         return manifests
                 .load(partition, position.manifest())
@@ -74,11 +74,10 @@ final class ChunkLocationCache {
                         manifest.pagesFrom(position.offset()),
                         collection::isEmpty,
                         page -> manifests.load(partition, page).map(collection::addPage)))
-                .map(_ -> {
+                .onSuccess(_ -> {
                     kept.putLast(position, new Kept(collection.excerpt(), access.nowNs()));
                     positions.add(position);
                     expire();
-                    return true;
                 });
     }
 

@@ -60,9 +60,8 @@ public final class Downloads {
                     .then(_ -> access.store()
                             .get(key, location.positionBytes(), buffer.slice(0, sizeBytes), access.loop()));
             return bytes.then(downloaded -> {
-                var used = access.<T>onFileThread(() -> verifyAndUse(downloaded, location, use));
-                used.thenAccept(_ -> buffers.release(buffer));
-                return used;
+                return access.<T>onFileThread(() -> verifyAndUse(downloaded, location, use))
+                        .andFinally(() -> buffers.release(buffer));
             });
         });
     }

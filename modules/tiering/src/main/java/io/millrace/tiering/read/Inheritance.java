@@ -22,7 +22,7 @@ public final class Inheritance {
 
     private Inheritance() {}
 
-    public static Task<Boolean> write(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
+    public static Task<?> write(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
         var nonces = ids.mapToLong(ObjectId::nonce).sorted().toArray();
         return nonces.length == 0 ? Task.done() : stored.note(clusterId, NAME).write(nonces);
     }
@@ -39,7 +39,7 @@ public final class Inheritance {
                         LinkedHashMap::new,
                         Collectors.toList()));
         var adopted = Task.forEach(List.copyOf(byPartition.entrySet()), partition -> {
-            var stored = new StoredObjects(access.store(), access.loop(), partition.getKey());
+            var stored = new StoredObjects(access, partition.getKey());
             return stored.note(clusterId, NAME).read().then(nonces -> {
                 var inherited = new ArrayList<ObjectId>();
                 for (var entry : partition.getValue()) {

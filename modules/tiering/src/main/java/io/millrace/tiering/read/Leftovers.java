@@ -39,7 +39,7 @@ public final class Leftovers {
     /// Notes the topics whose objects stay unless an [Adoption] says otherwise: the restored topics, whose adoptions
     /// a copy of the bucket may lack, and the topics that were deleted before, which an earlier backup may have.
     /// The note also has a zero, so every restore leaves a note.
-    public static Task<Boolean> keepTopics(Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
+    public static Task<?> keepTopics(Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
         return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.TOPICS, KEPT_TOPICS))
                 .write(Stream.concat(Stream.of(Uuid.ZERO_UUID), topics)
                         .mapToLong(Uuid::getLeastSignificantBits)
@@ -54,7 +54,7 @@ public final class Leftovers {
             keptTopics = kept;
             if (kept.length == 0) return withoutNotes();
             boolean isKept = Arrays.binarySearch(kept, owner.topicId().getLeastSignificantBits()) >= 0;
-            var stored = new StoredObjects(access.store(), access.loop(), owner);
+            var stored = new StoredObjects(access, owner);
             return Adoption.read(stored, access.image().clusterId())
                     .map(found -> isKept && !found.exists() ? NOTHING_ADOPTED : found);
         });

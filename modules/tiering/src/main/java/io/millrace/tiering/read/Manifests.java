@@ -86,11 +86,8 @@ public final class Manifests {
     }
 
     /// Passes the objects of `pages` to `step`, in order, as long as `condition` holds.
-    public Task<Boolean> forEachObject(
-            PartitionId partition,
-            List<Page> pages,
-            BooleanSupplier condition,
-            Function<RemoteObject, Task<Boolean>> step) {
+    public Task<?> forEachObject(
+            PartitionId partition, List<Page> pages, BooleanSupplier condition, Function<RemoteObject, Task<?>> step) {
         return Task.forEach(
                 pages,
                 condition,

@@ -5,7 +5,6 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
@@ -86,19 +85,17 @@ final class RemoteTimeSearch {
                     return Task.whileTrue(
                             () -> isWanted.getAsBoolean() && !isFinished(), () -> examine(candidates.remove()));
                 })
-                .result()
-                .map(this::result);
+                .onFailure(
+                        failure -> LOG.debug("a search by timestamp in the object store failed: {}", failure.message()))
+                .map(_ -> result())
+                .orElse(_ -> TimeResult.UNAVAILABLE);
     }
 
     private boolean isFinished() {
         return candidates.isEmpty() || candidates.element().content() instanceof Content.OfRecord;
     }
 
-    private TimeResult result(Result<Boolean> outcome) {
-        if (outcome instanceof Result.Failed<Boolean>(var failure)) {
-            LOG.debug("a search by timestamp in the object store failed: {}", failure.message());
-            return TimeResult.UNAVAILABLE;
-        }
+    private TimeResult result() {
         if (candidates.isEmpty()) return TimeResult.NONE;
         return candidates.element().content() instanceof Content.OfRecord(var record)
                 ? new TimeResult.Found(record)
@@ -110,14 +107,13 @@ final class RemoteTimeSearch {
             candidates.add(new Candidate(range.first(), maxTimestampMs, content));
     }
 
-    private Task<Boolean> examine(Candidate candidate) {
+    private Task<?> examine(Candidate candidate) {
         return switch (candidate.content()) {
             case Content.OfPage(var page) -> manifests.load(partition, page).map(this::addChunks);
             case Content.OfChunk(var location) ->
-                downloads.download(partition, location, this::findBest).map(best -> {
-                    best.ifPresent(candidates::add);
-                    return true;
-                });
+                downloads
+                        .download(partition, location, this::findBest)
+                        .onSuccess(best -> best.ifPresent(candidates::add));
             case Content.OfRecord _ -> throw new IllegalStateException("the search has finished");
         };
     }

@@ -5,7 +5,6 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.Result.Success;
 import io.millrace.model.Task;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.LoadOutcome;
@@ -15,7 +14,6 @@ import io.millrace.replica.RemoteReader;
 import io.millrace.replica.TimeResult;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
-import io.millrace.tiering.format.Manifest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -130,11 +128,7 @@ public final class StoreReader implements RemoteReader {
         var file = access.scratchFiles().next(partition);
         var download = downloads.download(
                 partition.id(), location, content -> CachedChunk.write(location.chunk(), content, file.create()));
-        download.thenAccept(result -> {
-            if (result instanceof Success<CachedChunk>(var chunk)) cache.add(location, chunk);
-            else cache.cancel(location);
-        });
-        return download;
+        return download.onSuccess(chunk -> cache.add(location, chunk)).onFailure(_ -> cache.cancel(location));
     }
 
     @Override
@@ -157,10 +151,8 @@ public final class StoreReader implements RemoteReader {
         if (summary == null || epoch >= summary.lastEpoch()) return Promise.completed(Optional.empty());
         return epochSearches.run(_ -> manifests
                 .load(partition.id(), summary.manifest())
-                .result()
-                .map(result -> result instanceof Success<Manifest>(var manifest)
-                        ? manifest.endOfEpoch(epoch)
-                        : Optional.empty()));
+                .map(manifest -> manifest.endOfEpoch(epoch))
+                .orElse(_ -> Optional.empty()));
     }
 
     @Override

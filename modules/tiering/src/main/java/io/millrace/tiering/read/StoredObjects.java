@@ -8,6 +8,7 @@ import io.millrace.store.ObjectStore;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
@@ -46,6 +47,10 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
     }
 
     private static final int MAX_MANIFEST_BYTES = 64 << 20;
+
+    public StoredObjects(StoreAccess access, PartitionId partition) {
+        this(access.store(), access.loop(), partition);
+    }
 
     /// The sizes of the objects that nodes have written, by key. A listing may lack objects.
     public Task<NavigableMap<String, Long>> list() {

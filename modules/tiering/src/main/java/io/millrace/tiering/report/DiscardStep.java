@@ -51,7 +51,7 @@ final class DiscardStep {
                 : refuse("this node cannot delete objects; see `millrace storage status`");
         return checked.then(_ -> query.topic().isEmpty() ? discardOutsidePartitions() : discardInTopic())
                 .result()
-                .map(result -> result instanceof Result.Failed<Boolean>(var failure)
+                .map(result -> result instanceof Result.Failed<?>(var failure)
                         ? new StorageAnswer.Failed(
                                 failure.kind() == Failure.Kind.REFUSED
                                         ? Errors.POLICY_VIOLATION
@@ -60,7 +60,7 @@ final class DiscardStep {
                         : total);
     }
 
-    private Task<Boolean> discardInTopic() {
+    private Task<?> discardInTopic() {
         var compared = query.isDryRun() || access.holds().isCurrent()
                 ? Task.done()
                 : store.backups()
@@ -79,7 +79,7 @@ final class DiscardStep {
     }
 
     /// Backups go first, so that none names a deleted object.
-    private Task<Boolean> discardOutsidePartitions() {
+    private Task<?> discardOutsidePartitions() {
         if (access.image().topics().stream()
                 .anyMatch(topic -> !topic.partitions().stream().allMatch(PartitionState::hasLeader)))
             return refuse("a partition has no leader, so its objects cannot be checked");
@@ -96,7 +96,7 @@ final class DiscardStep {
         return objects.then(_ -> Task.forEach(obsolete, hold -> access.holds().release(hold, access)));
     }
 
-    private Task<Boolean> discardBackups(List<BackupKey> newer) {
+    private Task<?> discardBackups(List<BackupKey> newer) {
         var clusterId = access.image().clusterId();
         return access.store().listAll(ObjectKeys.BACKUPS, access.loop()).then(entries -> {
             var unwanted = entries.stream()
@@ -112,7 +112,7 @@ final class DiscardStep {
         });
     }
 
-    private Task<Boolean> discardOfOtherClusters(String prefix) {
+    private Task<?> discardOfOtherClusters(String prefix) {
         var own = prefix + access.image().clusterId() + "/";
         return access.store()
                 .forEachPage(
@@ -126,7 +126,7 @@ final class DiscardStep {
 
     /// The image must be newer than the listing: a topic may just have been created. What this cluster has written
     /// to a deleted topic stays for as long as its backups name it.
-    private Task<Boolean> discardOfOtherPartitions(Listing page) {
+    private Task<?> discardOfOtherPartitions(Listing page) {
         return access.latestImage().then(image -> {
             var unknown = new ArrayList<Listing.Entry>();
             var deleted = new ArrayList<Listing.Entry>();
@@ -143,7 +143,7 @@ final class DiscardStep {
         });
     }
 
-    private Task<Boolean> discard(List<Listing.Entry> objects) {
+    private Task<?> discard(List<Listing.Entry> objects) {
         return Deletions.discard(access, objects, query.isDryRun()).mapResult(this::count);
     }
 
@@ -154,7 +154,7 @@ final class DiscardStep {
         });
     }
 
-    private static Task<Boolean> refuse(String reason) {
+    private static Task<?> refuse(String reason) {
         return Task.failed(Failure.Kind.REFUSED, reason);
     }
 }

@@ -37,7 +37,7 @@ final class OrphanSearch {
 
     /// An object of the current leader epoch is no orphan: it is being uploaded, or its leader is about to delete
     /// it.
-    Task<Boolean> check(ClusterImage image, Listing.Entry entry, Consumer<StorageFinding> report) {
+    Task<?> check(ClusterImage image, Listing.Entry entry, Consumer<StorageFinding> report) {
         Consumer<String> orphan = detail ->
                 report.accept(new StorageFinding(StorageFinding.Kind.ORPHANED, entry.key(), entry.sizeBytes(), detail));
         return leftovers.contains(entry.key()).then(isLeftOver -> {
@@ -47,7 +47,7 @@ final class OrphanSearch {
         });
     }
 
-    private Task<Boolean> explain(ClusterImage image, Listing.Entry entry, Consumer<String> orphan) {
+    private Task<?> explain(ClusterImage image, Listing.Entry entry, Consumer<String> orphan) {
         var partition = ObjectKeys.partitionOf(entry.key());
         var id = ObjectKeys.idOf(entry.key());
         if (partition.isEmpty() || id.isEmpty()) {
@@ -65,13 +65,12 @@ final class OrphanSearch {
         if (id.get().leaderEpoch() >= state.get().leaderEpoch()) return Task.done();
         var name = image.topic(partition.get().topicId()).orElseThrow().name() + "-"
                 + partition.get().index();
-        return load(partition.get(), image.remoteLogs().of(partition.get())).map(known -> {
+        return load(partition.get(), image.remoteLogs().of(partition.get())).onSuccess(known -> {
             if (known.isPresent() && !known.get().contains(id.get()))
                 orphan.accept(
                         access.holds().count() > 0
                                 ? name + " does not name it; it is held, see `millrace storage status`"
                                 : name + " does not need it any more" + IS_DELETED_LATER);
-            return true;
         });
     }
 
@@ -80,12 +79,10 @@ final class OrphanSearch {
         var summary = current.objects();
         if (summary == null) return Task.of(Optional.of(NamedObjects.of(Optional.empty())));
         if (current.equals(remote)) return Task.of(Optional.ofNullable(named));
-        return new StoredObjects(access.store(), access.loop(), partition)
-                .contents(summary.manifest())
-                .map(contents -> {
-                    remote = current;
-                    named = contents.isEmpty() ? null : NamedObjects.of(contents);
-                    return Optional.ofNullable(named);
-                });
+        return new StoredObjects(access, partition).contents(summary.manifest()).map(contents -> {
+            remote = current;
+            named = contents.isEmpty() ? null : NamedObjects.of(contents);
+            return Optional.ofNullable(named);
+        });
     }
 }

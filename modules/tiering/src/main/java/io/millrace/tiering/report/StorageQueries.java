@@ -3,7 +3,6 @@ package io.millrace.tiering.report;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
-import io.millrace.model.Result;
 import io.millrace.model.access.Operation;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
@@ -82,12 +81,8 @@ public final class StorageQueries {
         var access = own.loops().all().getFirst().context().access();
         return new StoredBackups(access.store(), access.loop(), access::onFileThread)
                 .allContents()
-                .result()
-                .map(result -> switch (result) {
-                    case Result.Success<StoredBackups.Contents>(var contents) -> contents.describe();
-                    case Result.Failed<StoredBackups.Contents>(var failure) ->
-                        new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, failure.message());
-                });
+                .<StorageAnswer>map(StoredBackups.Contents::describe)
+                .orElse(failure -> new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, failure.message()));
     }
 
     private Promise<StorageAnswer> upload(StorageQuery.Upload query, Store own) {

@@ -80,19 +80,16 @@ final class VerificationStep {
         var topics = new TreeMap<String, Topic>();
         for (var topic : only.isPresent() ? List.of(only.get()) : image.topics()) topics.put(topic.name(), topic);
         var prefix = only.map(topic -> ObjectKeys.prefix(topic.id())).orElse(ObjectKeys.TOPICS);
-        return Task.whileTrue(this::mayContinue, () -> switch (cursor) {
-                    case Cursor.Named named -> checkNext(topics, named);
-                    case Cursor.Listed(var after) -> listNext(prefix, after);
-                    case Cursor.End() -> Task.done();
-                })
-                .result()
-                .flatMap(result -> result instanceof Result.Failed<Boolean>(var failure)
-                        ? failed(
-                                Errors.KAFKA_STORAGE_ERROR,
-                                "the object store %s cannot be read: %s"
-                                        .formatted(access.store().location(), failure.message()))
-                        : Promise.<StorageAnswer>completed(
-                                new StorageAnswer.Verified(objectCount, bytes, findings, cursor.text())));
+        var checked = Task.whileTrue(this::mayContinue, () -> switch (cursor) {
+            case Cursor.Named named -> checkNext(topics, named);
+            case Cursor.Listed(var after) -> listNext(prefix, after);
+            case Cursor.End() -> Task.done();
+        });
+        return checked.<StorageAnswer>map(_ -> new StorageAnswer.Verified(objectCount, bytes, findings, cursor.text()))
+                .orElse(failure -> new StorageAnswer.Failed(
+                        Errors.KAFKA_STORAGE_ERROR,
+                        "the object store %s cannot be read: %s"
+                                .formatted(access.store().location(), failure.message())));
     }
 
     private static Promise<StorageAnswer> failed(Errors code, String reason) {
@@ -105,7 +102,7 @@ final class VerificationStep {
                 && access.nowNs() - startNs < DURATION_NS;
     }
 
-    private Task<Boolean> listNext(String prefix, String after) {
+    private Task<?> listNext(String prefix, String after) {
         return retrying(() -> access.store().list(prefix, after, access.loop())).then(page -> {
             long listedNs = access.nowNs();
             var entries = new ArrayDeque<>(page.entries());
@@ -115,15 +112,14 @@ final class VerificationStep {
                         cursor = new Cursor.Listed(entry.key());
                         return retrying(() -> orphans.check(image, entry, findings::add));
                     })
-                    .mapResult(result -> {
+                    .andFinally(() -> {
                         if (entries.isEmpty() && !page.hasMore()) cursor = new Cursor.End();
-                        return result;
                     });
         });
     }
 
     /// Checks some objects of one partition, or moves the cursor to the next partition.
-    private Task<Boolean> checkNext(NavigableMap<String, Topic> topics, Cursor.Named at) {
+    private Task<?> checkNext(NavigableMap<String, Topic> topics, Cursor.Named at) {
         var topic = topics.get(at.topic());
         if (topic == null || at.partition() >= topic.partitions().size()) {
             var next = topics.higherKey(at.topic());
@@ -145,7 +141,7 @@ final class VerificationStep {
                 manifest -> checkPage(id, at, manifest.pagesFrom(at.offset()).getFirst()));
     }
 
-    private Task<Boolean> checkPage(PartitionId id, Cursor.Named at, Page page) {
+    private Task<?> checkPage(PartitionId id, Cursor.Named at, Page page) {
         if (!(page instanceof Page.Stored(var ref, var totals)))
             return checkObjects(id, at, ((Page.Inline) page).objects());
         if (at.offset() <= totals.offsets().first()) context.manifests().forget(ref);
@@ -154,15 +150,16 @@ final class VerificationStep {
         return read(() -> context.manifests().load(id, page), subject, objects -> checkObjects(id, at, objects));
     }
 
-    private Task<Boolean> checkObjects(PartitionId id, Cursor.Named at, List<RemoteObject> objects) {
+    private Task<?> checkObjects(PartitionId id, Cursor.Named at, List<RemoteObject> objects) {
         var next = Manifest.objectsFrom(objects, at.offset()).stream()
                 .limit(query.isDeep() ? 1 : MAX_PROBES)
                 .toList();
         var checks = next.stream().map(object -> check(id, at, object)).toList();
-        return allOf(checks).map(_ -> advance(at, next.getLast().offsets().end()));
+        return Task.allOf(checks)
+                .onSuccess(_ -> advance(at, next.getLast().offsets().end()));
     }
 
-    private Task<Boolean> check(PartitionId id, Cursor.Named at, RemoteObject object) {
+    private Task<?> check(PartitionId id, Cursor.Named at, RemoteObject object) {
         var subject = new Subject(
                 at, ObjectKeys.of(id, object.id(), ObjectKeys.Kind.LOG), object.sizeBytes(), object.offsets());
         if (object.isLost())
@@ -171,18 +168,14 @@ final class VerificationStep {
         if (object.chunks().isEmpty()) return Task.done();
         objectCount++;
         bytes += object.sizeBytes();
-        Supplier<Task<Boolean>> request = query.isDeep()
-                ? () -> allOf(object.locations().stream()
-                        .map(location -> retrying(() -> context.downloads().download(id, location, _ -> true)))
-                        .toList())
-                : () -> access.store()
-                        .get(subject.key(), object.sizeBytes() - 1, 1, access.loop())
-                        .map(_ -> true);
-        return read(request, subject, _ -> Task.done());
+        return read(() -> fetch(id, object, subject.key()), subject, _ -> Task.done());
     }
 
-    private static Task<Boolean> allOf(List<Task<Boolean>> running) {
-        return Task.allOf(running).map(_ -> true);
+    private Task<?> fetch(PartitionId id, RemoteObject object, String key) {
+        if (!query.isDeep()) return access.store().get(key, object.sizeBytes() - 1, 1, access.loop());
+        return Task.allOf(object.locations().stream()
+                .map(location -> retrying(() -> context.downloads().download(id, location, _ -> true)))
+                .toList());
     }
 
     /// An object, and the offsets that cannot be read without it.
@@ -199,41 +192,32 @@ final class VerificationStep {
     }
 
     /// Reads an object. If it is missing or corrupt, that is a finding, and the cursor moves past its offsets.
-    private <T> Task<Boolean> read(Supplier<Task<T>> request, Subject subject, Function<T, Task<Boolean>> next) {
-        return ConfirmedRead.run(() -> retrying(request)).handle(result -> switch (result) {
-            case Result.Success<T>(var value) -> next.apply(value);
-            case Result.Failed<T>(var failure) -> Task.completed(report(subject, failure));
+    private <T> Task<?> read(Supplier<Task<? extends T>> request, Subject subject, Function<T, Task<?>> next) {
+        return ConfirmedRead.run(() -> retrying(request)).handle(result -> {
+            if (!(result instanceof Result.Failed<T>(var failure) && failure.isOfObject()))
+                return Task.completed(result).then(next);
+            findings.add(
+                    failure.kind() == Failure.Kind.NOT_FOUND
+                            ? subject.finding(StorageFinding.Kind.MISSING, "the store has no such object")
+                            : subject.finding(StorageFinding.Kind.CORRUPT, failure.message()));
+            advance(subject.at(), subject.offsets().end());
+            return Task.done();
         });
     }
 
-    private <T> Task<T> retrying(Supplier<Task<T>> request) {
+    private <T> Task<T> retrying(Supplier<Task<? extends T>> request) {
         return retrying(request, 1);
     }
 
-    private <T> Task<T> retrying(Supplier<Task<T>> request, int attempt) {
+    private <T> Task<T> retrying(Supplier<Task<? extends T>> request, int attempt) {
         return request.get()
-                .handle(result -> result instanceof Result.Failed<T>(var failure)
-                                && failure.kind() == Failure.Kind.UNAVAILABLE
-                                && access.nowNs() - startNs < PATIENCE_NS
+                .handle(result -> result.hasFailed(Failure.Kind.UNAVAILABLE) && access.nowNs() - startNs < PATIENCE_NS
                         ? access.after(access.backoffNs(Math.min(attempt, MAX_BACKOFFS)))
                                 .then(_ -> retrying(request, attempt + 1))
                         : Task.completed(result));
     }
 
-    private Result<Boolean> report(Subject subject, Failure failure) {
-        switch (failure.kind()) {
-            case NOT_FOUND ->
-                findings.add(subject.finding(StorageFinding.Kind.MISSING, "the store has no such object"));
-            case INVALID -> findings.add(subject.finding(StorageFinding.Kind.CORRUPT, failure.message()));
-            case UNAVAILABLE, REFUSED, UNSUPPORTED -> {
-                return new Result.Failed<>(failure);
-            }
-        }
-        return Result.of(advance(subject.at(), subject.offsets().end()));
-    }
-
-    private boolean advance(Cursor.Named at, long offset) {
+    private void advance(Cursor.Named at, long offset) {
         cursor = new Cursor.Named(at.topic(), at.partition(), offset);
-        return true;
     }
 }

@@ -73,14 +73,14 @@ public final class IntactLogSearch {
         });
     }
 
-    private Task<Boolean> search(String clusterId, boolean mayRepair) {
+    private Task<?> search(String clusterId, boolean mayRepair) {
         return consider(named.manifest()).then(_ -> {
             if (isComplete()) return Task.done();
             if (best == null)
                 log.warn("its manifest cannot be read: there is no object %s, or it is corrupt".formatted(namedKey()));
             else namedManifest = best.contents().manifest();
             var tried = mayRepair ? Adoption.read(stored, clusterId).then(this::considerNeighbours) : Task.done();
-            return tried.map(_ -> conclude(mayRepair));
+            return tried.onSuccess(_ -> conclude(mayRepair));
         });
     }
 
@@ -92,11 +92,9 @@ public final class IntactLogSearch {
         return best != null && best.offsets() == wanted.end() - wanted.first();
     }
 
-    private Task<Boolean> considerNeighbours(Adoption adoption) {
+    private Task<?> considerNeighbours(Adoption adoption) {
         var neighbours = Stream.of(listed.headMap(namedKey(), false).reversed(), listed.tailMap(namedKey(), false))
-                .flatMap(side -> side.keySet().stream()
-                        .filter(ObjectKeys.Kind.MANIFEST::matches)
-                        .flatMap(key -> ObjectKeys.idOf(key).stream())
+                .flatMap(side -> ObjectKeys.manifestsIn(side.keySet())
                         .filter(id -> !adoption.excludes(id))
                         .limit(MAX_NEIGHBOURS))
                 .toList();
@@ -104,24 +102,23 @@ public final class IntactLogSearch {
                 neighbours,
                 () -> !isComplete(),
                 id -> ConfirmedRead.find(() -> stored.refOf(id))
-                        .then(ref -> ref.map(this::consider).orElseGet(Task::done)));
+                        .then(ref -> ref.isPresent() ? consider(ref.get()) : Task.done()));
     }
 
-    private Task<Boolean> consider(ObjectRef manifest) {
+    private Task<?> consider(ObjectRef manifest) {
         var missing = new HashSet<ObjectId>();
         return stored.salvage(manifest, missing::add).then(found -> {
             if (found.isEmpty()
                     || !(manifest.equals(named.manifest())
                             || hasSameHistory(found.get().manifest()))) return Task.done();
             var objects = wantedObjects(found.get());
-            return stored.missing(objects, listed).map(absent -> {
+            return stored.missing(objects, listed).onSuccess(absent -> {
                 missing.addAll(absent);
                 long offsets = objects.stream()
                         .filter(object -> !missing.contains(object.id()))
                         .mapToLong(this::wantedOffsets)
                         .sum();
                 if (best == null || offsets > best.offsets()) best = new Candidate(found.get(), missing, offsets);
-                return true;
             });
         });
     }
@@ -151,7 +148,7 @@ public final class IntactLogSearch {
 
     /// The log begins and ends with objects that exist. An object that is missing in between stays in the manifest,
     /// so that it can be put back.
-    private boolean conclude(boolean mayRepair) {
+    private void conclude(boolean mayRepair) {
         var missing = best == null ? Set.<ObjectId>of() : best.missing();
         var objects = new ArrayDeque<>(best == null ? List.of() : wantedObjects(best.contents()));
         if (mayRepair) {
@@ -165,7 +162,6 @@ public final class IntactLogSearch {
                         .formatted(wanted.first(), wanted.end() - 1));
         }
         for (var object : objects) if (missing.contains(object.id())) warnOf(object);
-        return true;
     }
 
     private void warnOf(RemoteObject missing) {

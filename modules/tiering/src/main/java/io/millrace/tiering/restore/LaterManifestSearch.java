@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /// Finds the manifest of a partition that reaches furthest, among those that an image does not name. Changes nothing.
 ///
@@ -81,18 +82,14 @@ final class LaterManifestSearch {
 
     private Task<Optional<RemoteLog>> find(long startOffset, BiPredicate<ObjectId, Manifest> isWanted) {
         var found = new ArrayList<ManifestSummary>();
+        Function<ObjectRef, Task<?>> consider = ref -> stored.manifest(ref).onSuccess(manifest -> {
+            if (isWanted.test(ref.id(), manifest)) found.add(summary(ref, manifest));
+        });
         var read = stored.list()
                 .then(listed -> Task.forEachConcurrently(
-                        listed.keySet().stream()
-                                .filter(ObjectKeys.Kind.MANIFEST::matches)
-                                .flatMap(key -> ObjectKeys.idOf(key).stream())
-                                .toList(),
+                        ObjectKeys.manifestsIn(listed.keySet()).toList(),
                         MANIFESTS_AT_A_TIME,
-                        id -> ConfirmedRead.find(() -> stored.refOf(id)
-                                        .then(ref -> stored.manifest(ref)
-                                                .map(manifest -> isWanted.test(id, manifest)
-                                                        && found.add(summary(ref, manifest)))))
-                                .map(_ -> true)));
+                        id -> ConfirmedRead.find(() -> stored.refOf(id).then(consider))));
         return read.map(_ -> found.stream()
                 .min(FURTHEST_FIRST)
                 .map(summary -> new RemoteLog(

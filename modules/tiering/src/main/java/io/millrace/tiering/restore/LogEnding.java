@@ -55,7 +55,7 @@ final class LogEnding {
     }
 
     /// @param positions of the partition at the cuts of the history, the oldest first
-    Task<Boolean> run(List<TransactionPosition> positions) {
+    Task<?> run(List<TransactionPosition> positions) {
         if (!positions.isEmpty() && positions.getFirst().committedEnd() > storedEnd && isTiered())
             log.warn(
                     "transactions may be incomplete, because the store lacks records from before the oldest cut of the backup");
@@ -72,20 +72,20 @@ final class LogEnding {
     }
 
     /// Leaves the log as it is.
-    Task<Boolean> runReadOnly() {
+    Task<?> runReadOnly() {
         return withContents(_ -> Task.done());
     }
 
-    private Task<Boolean> withContents(Function<StoredObjects.Contents, Task<Boolean>> change) {
+    private Task<?> withContents(Function<StoredObjects.Contents, Task<?>> change) {
         return log.contents().then(found -> {
             var contents = found.filter(_ -> log.remote().hasRecords());
-            return contents.map(change).orElseGet(Task::done).map(_ -> {
-                timeline.reachedBy(scan.intactEnd())
-                        .map(point -> new RestoredLog.Completeness(Math.min(point.wallMs(), backup.wallMs()), false))
-                        .or(() -> contents.map(this::estimate))
-                        .ifPresent(log::setCompleteness);
-                return true;
-            });
+            return contents.map(change)
+                    .orElseGet(Task::done)
+                    .onSuccess(_ -> timeline.reachedBy(scan.intactEnd())
+                            .map(point ->
+                                    new RestoredLog.Completeness(Math.min(point.wallMs(), backup.wallMs()), false))
+                            .or(() -> contents.map(this::estimate))
+                            .ifPresent(log::setCompleteness));
         });
     }
 

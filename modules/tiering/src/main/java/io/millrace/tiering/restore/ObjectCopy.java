@@ -40,26 +40,23 @@ final class ObjectCopy {
     /// @param object has chunks
     /// @return false if it is missing or corrupt
     Task<Boolean> run(RemoteObject object, String targetKey) {
-        var copied = Task.forEach(object.locations(), location -> ConfirmedRead.run(() -> download(location, 1)))
-                .handle(result -> switch (result) {
-                    case Result.Success<Boolean> _ ->
-                        context.writer().write(targetKey, builder.body(Objects.requireNonNull(file), 0), () -> false);
-                    case Result.Failed<Boolean>(var failure) ->
-                        Task.completed(failure.isOfObject() ? Result.of(false) : result);
-                });
-        copied.thenAccept(_ -> {
+        var downloaded = Task.forEach(object.locations(), location -> ConfirmedRead.run(() -> download(location, 1)));
+        var copied = downloaded.handle(result -> {
+            if (result instanceof Result.Failed<?>(var failure))
+                return failure.isOfObject() ? Task.of(false) : downloaded;
+            var body = builder.body(Objects.requireNonNull(file), 0);
+            return context.writer().write(targetKey, body, () -> false).map(_ -> true);
+        });
+        return copied.andFinally(() -> {
             if (file != null) file.unpin();
         });
-        return copied;
     }
 
     private Task<Boolean> download(ChunkLocation location, int attempt) {
         var access = context.access();
         return context.downloads()
                 .download(source, location, this::add)
-                .handle(result -> result instanceof Result.Failed<Boolean>(var failure)
-                                && failure.kind() == Failure.Kind.UNAVAILABLE
-                                && attempt < MAX_DOWNLOADS
+                .handle(result -> result.hasFailed(Failure.Kind.UNAVAILABLE) && attempt < MAX_DOWNLOADS
                         ? access.after(access.backoffNs(attempt)).then(_ -> download(location, attempt + 1))
                         : Task.completed(result));
     }

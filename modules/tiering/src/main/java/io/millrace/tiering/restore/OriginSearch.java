@@ -46,11 +46,10 @@ final class OriginSearch {
                 || !key.clusterId().equals(access.image().clusterId());
     }
 
-    private Task<Boolean> read(BackupKey key) {
-        return stored.readNewest(List.of(key)).map(search -> {
+    private Task<?> read(BackupKey key) {
+        return stored.readNewest(List.of(key)).onSuccess(search -> {
             var backup = search.backup();
             if (backup != null && unadopted.stream().anyMatch(found -> isOf(backup.image(), found))) origin = backup;
-            return true;
         });
     }
 

@@ -100,13 +100,12 @@ final class Reconciliation {
                 .map(_ -> backup);
     }
 
-    private Task<Boolean> end(RestoredLog log, List<TransactionPosition> positions) {
+    private Task<?> end(RestoredLog log, List<TransactionPosition> positions) {
         var id = log.stored().partition();
         var ending = new LogEnding(backup, log, firstUndone(id));
-        return ending.run(positions).map(_ -> {
+        return ending.run(positions).onSuccess(_ -> {
             targets.put(id, ending.target());
             if (ending.isRolledBack()) rolledBack.add(topicName(id));
-            return true;
         });
     }
 
@@ -123,7 +122,7 @@ final class Reconciliation {
                 : null;
     }
 
-    private Task<Boolean> count(DelayLogStore store, int index, DelayLogCopy copy) {
+    private Task<?> count(DelayLogStore store, int index, DelayLogCopy copy) {
         OwedRecords.Sink counter = (entry, records) -> {
             delayedRecords.merge(topicName(entry.target()), (long) records.size(), Long::sum);
             owedTargets.computeIfAbsent(entry.target(), targets::get);
@@ -132,11 +131,10 @@ final class Reconciliation {
         if (targets.keySet().stream()
                 .noneMatch(
                         id -> DelayLogPlacement.indexOf(id, recent.delayLogs().size()) == index)) return Task.done();
-        return OwedRecords.forEach(store, index, copy, targets, counter).map(intact -> {
+        return OwedRecords.forEach(store, index, copy, targets, counter).onSuccess(intact -> {
             if (!copy.isWhole() || intact.size() < copy.parts().size())
                 warnings.add(
                         "the store lacks a part of the log of delayed records: some may be lost, come twice, or come although they were cancelled");
-            return true;
         });
     }
 

@@ -110,7 +110,7 @@ public record RestorePlan(
     }
 
     /// Adds what the restored cluster needs to the store. Can be repeated, and does not disturb the owner of the store.
-    public Task<Boolean> write(String clusterId) {
+    public Task<?> write(String clusterId) {
         var deleted = backup.image().records().stream()
                 .flatMap(record ->
                         record instanceof MetadataRecord.TopicTombstone(var topic) ? Stream.of(topic) : Stream.empty());

@@ -130,7 +130,7 @@ public final class RestoredLog {
     /// Stores the new objects, and which objects the restored cluster may delete later.
     ///
     /// @param mayDelete if not, all objects stay until an operator discards them, or they expire
-    Task<Boolean> write(String clusterId, boolean mayDelete) {
+    Task<?> write(String clusterId, boolean mayDelete) {
         var written = Task.forEach(
                 List.copyOf(newObjects.entrySet()),
                 object -> object.getValue().get().then(bytes -> put(object.getKey(), bytes)));
@@ -150,11 +150,10 @@ public final class RestoredLog {
                 : contents.ids().filter(id -> !shortened.contains(id));
     }
 
-    private Task<Boolean> put(String key, byte[] bytes) {
+    private Task<?> put(String key, byte[] bytes) {
         return stored.store()
                 .put(key, ObjectBody.of(bytes), stored.loop())
-                .then(_ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()))
-                .map(_ -> true);
+                .then(_ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()));
     }
 
     /// This log as one of another partition, with the objects that are planned. The others have yet to be copied.

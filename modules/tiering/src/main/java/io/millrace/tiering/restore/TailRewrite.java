@@ -47,13 +47,13 @@ final class TailRewrite {
     }
 
     /// @param wallMs the timestamp of the markers
-    Task<Boolean> run(StoredObjects.Contents contents, long wallMs) {
+    Task<?> run(StoredObjects.Contents contents, long wallMs) {
         if (unmarked.isEmpty() && end == log.remote().endOffset()) return Task.done();
         var kept = contents.objects().stream()
                 .filter(object ->
                         Math.max(object.offsets().first(), log.remote().startOffset()) < end)
                 .toList();
-        return Task.forEach(kept, this::add).map(_ -> {
+        return Task.forEach(kept, this::add).onSuccess(_ -> {
             var epochs = new ArrayList<>(contents.manifest().epochs());
             epochs.removeIf(epoch -> epoch.startOffset() >= end);
             if (!unmarked.isEmpty() && !objects.isEmpty()) {
@@ -62,12 +62,11 @@ final class TailRewrite {
                 epochs.add(new EpochHistory.Entry(log.restoreEpoch(), end));
             }
             log.replace(objects, epochs);
-            return true;
         });
     }
 
     /// The first chunks of an object are an object too, under the same key.
-    private Task<Boolean> add(RemoteObject object) {
+    private Task<?> add(RemoteObject object) {
         long objectEnd = Math.min(end, object.offsets().end());
         var unchanged = object.chunks().stream()
                 .takeWhile(chunk -> chunk.endOffset() <= unchangedEnd)
@@ -85,19 +84,15 @@ final class TailRewrite {
                     object.times(),
                     object.isLost(),
                     unchanged));
-        return Task.forEach(
-                changed,
-                location -> addChanged(
-                        object,
-                        location,
-                        new OffsetRange(
-                                location.firstOffset(),
-                                location.equals(changed.getLast())
-                                        ? objectEnd
-                                        : location.chunk().endOffset())));
+        return Task.forEach(changed, location -> {
+            long chunkEnd = location.equals(changed.getLast())
+                    ? objectEnd
+                    : location.chunk().endOffset();
+            return addChanged(object, location, new OffsetRange(location.firstOffset(), chunkEnd));
+        });
     }
 
-    private Task<Boolean> addChanged(RemoteObject original, ChunkLocation location, OffsetRange offsets) {
+    private Task<?> addChanged(RemoteObject original, ChunkLocation location, OffsetRange offsets) {
         Supplier<Task<ChunkContent>> read =
                 () -> log.stored().chunk(location).map(content -> rewrite(content, offsets.end()));
         return ConfirmedRead.find(read)

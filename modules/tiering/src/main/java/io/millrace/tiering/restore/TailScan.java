@@ -40,7 +40,7 @@ final class TailScan {
     }
 
     /// @param first no transaction without a marker begins before it
-    Task<Boolean> run(List<RemoteObject> objects, long first) {
+    Task<?> run(List<RemoteObject> objects, long first) {
         var chunks = Manifest.objectsFrom(objects, first).stream()
                 .flatMap(object -> object.locations().stream())
                 .filter(location -> location.chunk().endOffset() > first)
@@ -49,10 +49,7 @@ final class TailScan {
                 chunks,
                 () -> end == log.remote().endOffset(),
                 location -> ConfirmedRead.find(() -> log.stored().chunk(location))
-                        .map(found -> {
-                            found.ifPresentOrElse(this::onChunk, () -> onMissing(location));
-                            return true;
-                        }));
+                        .onSuccess(found -> found.ifPresentOrElse(this::onChunk, () -> onMissing(location))));
     }
 
     /// Other records after the cut stay, up to the first batch of a transaction.

@@ -50,8 +50,7 @@ final class TopicCopy {
                 .sum();
         return Task.forEachConcurrently(List.copyOf(plan.logs().values()), OBJECTS_AT_A_TIME, source -> {
                     int index = source.stored().partition().index();
-                    var copy = source.movedTo(
-                            new StoredObjects(access.store(), access.loop(), new PartitionId(target, index)));
+                    var copy = source.movedTo(new StoredObjects(access, new PartitionId(target, index)));
                     copies.put(index, copy);
                     source.warnings().forEach(warning -> warn(source, warning));
                     return copyLog(source, copy, shiftMs)
@@ -60,7 +59,7 @@ final class TopicCopy {
                 .map(_ -> List.copyOf(copies.values()));
     }
 
-    private Task<Boolean> copyLog(RestoredLog source, RestoredLog copy, long shiftMs) {
+    private Task<?> copyLog(RestoredLog source, RestoredLog copy, long shiftMs) {
         if (!source.remote().hasRecords()) return Task.done();
         return source.contents().then(contents -> {
             if (contents.isEmpty()) return Task.failed(Failure.Kind.NOT_FOUND, "a manifest has disappeared");
@@ -76,18 +75,17 @@ final class TopicCopy {
                         var key = copy.stored().key(object.id(), ObjectKeys.Kind.LOG);
                         boolean isThere = copy.isPlanned(key) || listed.getOrDefault(key, 0L) == object.sizeBytes();
                         var copied = isThere ? Task.done() : transfers.run(1, () -> copyObject(source, object, key));
-                        copied.thenAccept(_ -> copiedBytes += object.recordBytes());
-                        return copied;
+                        return copied.andFinally(() -> copiedBytes += object.recordBytes());
                     }));
         });
     }
 
-    private Task<Boolean> copyObject(RestoredLog source, RemoteObject object, String key) {
+    private Task<?> copyObject(RestoredLog source, RemoteObject object, String key) {
         if (!isWanted.getAsBoolean())
             return Task.failed(Failure.Kind.REFUSED, "the new topic was deleted, or another restore continues it");
         return new ObjectCopy(context, source.stored().partition())
                 .run(object, key)
-                .map(isCopied -> {
+                .onSuccess(isCopied -> {
                     if (!isCopied)
                         warn(
                                 source,
@@ -96,7 +94,6 @@ final class TopicCopy {
                                                 object.offsets().first(),
                                                 object.offsets().end() - 1,
                                                 key));
-                    return true;
                 });
     }
 

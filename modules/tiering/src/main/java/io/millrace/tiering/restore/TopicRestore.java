@@ -80,32 +80,27 @@ public final class TopicRestore {
                 .handle(_ -> access.latestImage())
                 .then(this::check)
                 .then(_ -> new TopicSearch(access, request, this::warn).run());
-        return found.then(source ->
-                        source.map(wanted -> restoreIfAllowed(wanted, mayRead)).orElseGet(this::notFound))
-                .result()
-                .map(result -> {
-                    if (!(result instanceof Result.Failed<Boolean>(var failure))) {
-                        LOG.info("topic {} was restored as {}", request.topic(), request.newName());
-                        return progress(true);
-                    }
-                    var reason = failure.message()
-                            + (isReserved()
-                                    ? ". Repeat the restore to continue it, or delete the topic " + request.newName()
-                                    : "");
-                    LOG.warn("topic {} was not restored: {}", request.topic(), reason);
-                    return new StorageAnswer.Failed(code, reason);
-                });
+        var restored = found.then(source -> source.isPresent() ? restoreIfAllowed(source.get(), mayRead) : notFound())
+                .onSuccess(_ -> LOG.info("topic {} was restored as {}", request.topic(), request.newName()));
+        return restored.<StorageAnswer>map(_ -> progress(true)).orElse(failure -> {
+            var reason = failure.message()
+                    + (isReserved()
+                            ? ". Repeat the restore to continue it, or delete the topic " + request.newName()
+                            : "");
+            LOG.warn("topic {} was not restored: {}", request.topic(), reason);
+            return new StorageAnswer.Failed(code, reason);
+        });
     }
 
     /// A node that has just started has yet to check the store.
-    private Task<Boolean> awaitStore() {
+    private Task<?> awaitStore() {
         long startNs = access.nowNs();
         return Task.whileTrue(
                 () -> !access.check().mayWrite() && access.nowNs() - startNs < WAIT_NS,
                 () -> access.after(access.backoffNs(1)).asTask());
     }
 
-    private Task<Boolean> check(ClusterImage image) {
+    private Task<?> check(ClusterImage image) {
         var invalid = TopicNameRules.validate(request.newName());
         if (invalid.isPresent()) return refuse(Errors.INVALID_TOPIC_EXCEPTION, invalid.get());
         for (var name : List.of(request.topic(), request.newName()))
@@ -127,7 +122,7 @@ public final class TopicRestore {
                         "the store cannot be used: " + access.check().status().problem());
     }
 
-    private Task<Boolean> notFound() {
+    private Task<?> notFound() {
         var atMs = request.atMs();
         return refuse(
                 Errors.UNKNOWN_TOPIC_OR_PARTITION,
@@ -139,7 +134,7 @@ public final class TopicRestore {
     }
 
     /// A request may name a folder, so only the search tells whose records it reveals.
-    private Task<Boolean> restoreIfAllowed(TopicSource source, Function<String, Promise<Boolean>> mayRead) {
+    private Task<?> restoreIfAllowed(TopicSource source, Function<String, Promise<Boolean>> mayRead) {
         return mayRead.apply(source.topic().name())
                 .then(isAllowed -> isAllowed
                         ? restore(source)
@@ -148,7 +143,7 @@ public final class TopicRestore {
                                 "this restore needs permission to read the topic of " + request.topic()));
     }
 
-    private Task<Boolean> restore(TopicSource source) {
+    private Task<?> restore(TopicSource source) {
         var id = source.topic().id();
         backupWallMs = source.backup().wallMs();
         for (var view : source.backup().image().viewsOf(id)) warn("the view %s is not restored".formatted(view.name()));
@@ -182,7 +177,7 @@ public final class TopicRestore {
     }
 
     /// The topic gets its leaders after its delayed records, since the restore cannot be repeated from then on.
-    private Task<Boolean> finish(TopicSource source, RestorePlan plan, List<RestoredLog> logs) {
+    private Task<?> finish(TopicSource source, RestorePlan plan, List<RestoredLog> logs) {
         plan.findings().warnings().forEach(this::warn);
         if (!plan.findings().rolledBackTopics().isEmpty())
             warn("the topic ends before its last upload, so that transactions are whole");
@@ -207,34 +202,31 @@ public final class TopicRestore {
     }
 
     /// New leaders take a moment to load their logs.
-    private <T> Task<T> retry(Supplier<Task<T>> work, long startNs) {
+    private <T> Task<T> retry(Supplier<Task<? extends T>> work, long startNs) {
         return work.get()
-                .handle(result -> result instanceof Result.Failed<T> && access.nowNs() - startNs < WAIT_NS
+                .handle(result -> result instanceof Result.Failed<?> && access.nowNs() - startNs < WAIT_NS
                         ? access.after(access.backoffNs(1)).then(_ -> retry(work, startNs))
                         : Task.completed(result));
     }
 
     /// They are not imported: their subjects may have other versions by now, and rights of their own.
-    private Task<Boolean> warnOfSchemas(Backup backup) {
+    private Task<?> warnOfSchemas(Backup backup) {
         if (backup.schemas().records().isEmpty()) return Task.done();
-        return retry(() -> backups.missingSchemas(backup), access.nowNs()).mapResult(result -> {
-            switch (result) {
-                case Result.Success<List<String>>(var missing) -> {
+        return retry(() -> backups.missingSchemas(backup), access.nowNs())
+                .onSuccess(missing -> {
                     missing.forEach(schema -> LOG.warn("this cluster lacks a schema of the backup: {}", schema));
                     if (!missing.isEmpty())
                         warn(
                                 "this cluster lacks %d of the schemas in the backup, which the records may need. The log of node %d has them; import them with their ids"
                                         .formatted(
                                                 missing.size(), access.context().nodeId()));
-                }
-                case Result.Failed<List<String>>(var failure) ->
-                    warn("schemas of the records may be missing; _schemas cannot be read: " + failure.message());
-            }
-            return Result.of(true);
-        });
+                })
+                .onFailure(failure ->
+                        warn("schemas of the records may be missing; _schemas cannot be read: " + failure.message()))
+                .handle(_ -> Task.done());
     }
 
-    private Task<Boolean> reserve(TopicSource source) {
+    private Task<?> reserve(TopicSource source) {
         var creation = source.creation(request.newName(), access);
         return send(new TopicCommand.ReserveTopic(creation)).then(_ -> {
             target = access.image()
@@ -250,7 +242,7 @@ public final class TopicRestore {
     }
 
     /// Groups continue only in a topic that has its old name.
-    private Task<Boolean> restoreGroups(Backup backup, Uuid source) {
+    private Task<?> restoreGroups(Backup backup, Uuid source) {
         if (!request.newName().equals(request.topic()) || !isReserved()) return Task.done();
         var groups = new ArrayList<GroupOffsets>();
         for (var group : backup.restoredGroups()) {
@@ -275,7 +267,7 @@ public final class TopicRestore {
     }
 
     /// `retention.consumers=*` does not wait for a group without offsets.
-    private Task<Boolean> keepConsumedRecords() {
+    private Task<?> keepConsumedRecords() {
         var setting = TopicSettings.RETENTION_CONSUMERS;
         var groups = access.context()
                 .topicValues()
@@ -295,7 +287,7 @@ public final class TopicRestore {
                 .collect(Collectors.joining(", "));
     }
 
-    private Task<Boolean> fill(TopicSource source, List<RestoredLog> logs) {
+    private Task<?> fill(TopicSource source, List<RestoredLog> logs) {
         partitions = logs.stream()
                 .map(log ->
                         new OffsetRange(log.remote().startOffset(), log.remote().endOffset()))
@@ -321,16 +313,16 @@ public final class TopicRestore {
     }
 
     /// Succeeds when this loop's image has the outcome.
-    private Task<Boolean> send(ControllerCommand command) {
+    private Task<?> send(ControllerCommand command) {
         return access.context()
                 .peers()
                 .sendCommand(command, access.loop())
                 .then(response -> response instanceof ControllerResponse.Refused refused
                         ? refuse(refused.code(), refused.message())
-                        : access.latestImage().map(_ -> true));
+                        : access.latestImage());
     }
 
-    private Task<Boolean> refuse(Errors error, String reason) {
+    private Task<?> refuse(Errors error, String reason) {
         code = error;
         return Task.failed(Failure.Kind.REFUSED, reason);
     }

@@ -94,15 +94,14 @@ final class TopicSearch {
         return hasDelays ? Task.of(Optional.of(source)) : withLaterUploads(source);
     }
 
-    private Task<Boolean> read(BackupKey key) {
-        return stored.readNewest(List.of(key)).map(search -> {
+    private Task<?> read(BackupKey key) {
+        return stored.readNewest(List.of(key)).onSuccess(search -> {
             var backup = search.backup();
             if (backup == null) warnings.accept("the backup %s cannot be read, and was passed over".formatted(key));
             // the cuts of a backup say nothing about the records of another history
             else
                 found = sourceIn(request.isUnadopted() ? backup.withRecent(RecentHistory.EMPTY) : backup)
                         .orElse(null);
-            return true;
         });
     }
 
@@ -168,7 +167,7 @@ final class TopicSearch {
     private Task<Optional<TopicSource>> withLaterUploads(TopicSource source) {
         var records = new ArrayList<MetadataRecord.RemoteLogSet>();
         var searched = Task.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
-            var objects = new StoredObjects(access.store(), access.loop(), partition);
+            var objects = new StoredObjects(access, partition);
             var later = request.isUnadopted()
                     ? new LaterManifestSearch(objects, access.image()).findUnadopted()
                     : new LaterManifestSearch(objects, source.backup().image())

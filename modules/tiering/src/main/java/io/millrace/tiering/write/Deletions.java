@@ -1,6 +1,5 @@
 package io.millrace.tiering.write;
 
-import io.millrace.model.Failure;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
@@ -19,7 +18,7 @@ public final class Deletions {
     private Deletions() {}
 
     /// @param isAllowed asked before each request
-    public static Task<Boolean> run(StoreAccess access, List<Listing.Entry> objects, BooleanSupplier isAllowed) {
+    public static Task<?> run(StoreAccess access, List<Listing.Entry> objects, BooleanSupplier isAllowed) {
         var outcomes = new ArrayList<Result<Boolean>>();
         // an object that cannot be deleted does not hold up the others
         return Task.forEachConcurrently(
@@ -29,9 +28,7 @@ public final class Deletions {
                                 ? access.store()
                                         .delete(object.key(), access.loop())
                                         .mapResult(result -> Result.of(outcomes.add(result)))
-                                : Task.failed(
-                                        Failure.Kind.UNAVAILABLE,
-                                        "it is not certain that this cluster may still delete objects"))
+                                : Task.failed("it is not certain that this cluster may still delete objects"))
                 .then(_ -> Task.forEach(outcomes, Task::completed));
     }
 

@@ -78,9 +78,9 @@ public final class Garbage {
     }
 
     /// A key that cannot be deleted goes to the end, so that it does not hold up the others.
-    private void onDeleted(String key, long timeMs, Result<Boolean> result) {
+    private void onDeleted(String key, long timeMs, Result<?> result) {
         deleting--;
-        if (result instanceof Result.Failed<Boolean>(var failure)) {
+        if (result instanceof Result.Failed<?>(var failure)) {
             if (failures++ == 0)
                 LOG.warn(
                         "{} could not be deleted from the object store, and is tried again: {}",

@@ -6,10 +6,8 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.model.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.replica.Partition;
 import io.millrace.store.ObjectBody;
@@ -76,7 +74,7 @@ public final class ManifestChange {
         return new RemoteObject(ids.next(), offsets, times, true, List.of());
     }
 
-    private Task<Boolean> write(ObjectId id, ObjectKeys.Kind kind, ObjectBody body) {
+    private Task<?> write(ObjectId id, ObjectKeys.Kind kind, ObjectBody body) {
         var key = ObjectKeys.of(partition, id, kind);
         written.add(key);
         return context.writer().write(key, body, this::isWorthWaiting);
@@ -96,14 +94,14 @@ public final class ManifestChange {
     }
 
     /// Adds the next object to the manifest.
-    public Task<Boolean> append(RemoteObject object) {
+    public Task<?> append(RemoteObject object) {
         var ended = lastPage.size() < context.access().config().sizes().pageObjects() ? Task.done() : endLastPage();
         return ended.map(_ -> lastPage.add(object));
     }
 
     /// Adds pages of the current manifest, up to its last page, as they are. If the manifest is still empty, the
     /// first of them must be inline.
-    public Task<Boolean> keep(List<Page> kept) {
+    public Task<?> keep(List<Page> kept) {
         return Task.forEach(
                 kept,
                 page -> endLastPage().map(_ -> switch (page) {
@@ -138,7 +136,7 @@ public final class ManifestChange {
         if (!ids.mayBeInherited(list.id())) dropped.add(ObjectKeys.of(partition, list.id(), kind));
     }
 
-    private Task<Boolean> endLastPage() {
+    private Task<?> endLastPage() {
         if (lastPage.isEmpty()) return Task.done();
         var page = Page.Inline.of(lastPage);
         lastPage.clear();
@@ -157,7 +155,7 @@ public final class ManifestChange {
     ///
     /// @param leader supplies the partition, if it is open and the change is still wanted
     /// @return a failure if the commit was not sent, or if the leader epoch has ended
-    public Task<Boolean> commit(RemoteLog before, Outcome outcome, Supplier<Optional<Partition>> leader) {
+    public Task<?> commit(RemoteLog before, Outcome outcome, Supplier<Optional<Partition>> leader) {
         if (pages.isEmpty() && lastPage.isEmpty()) return send(before, outcome, null, leader);
         var all = new ArrayList<>(pages);
         if (!lastPage.isEmpty()) all.add(Page.Inline.of(lastPage));
@@ -171,21 +169,21 @@ public final class ManifestChange {
                 });
     }
 
-    private Task<Boolean> send(
+    private Task<?> send(
             RemoteLog before,
             Outcome outcome,
             @Nullable ManifestSummary summary,
             Supplier<Optional<Partition>> leader) {
         var open = leader.get();
-        if (open.isEmpty()) return Task.completed(interrupted());
+        if (open.isEmpty()) return interrupted();
         isCommitSent = true;
         long start = Math.max(
                 outcome.startOffset(), summary == null ? 0 : summary.offsets().first());
         var replacement = new StoreCommand.Replacement(before.version(), summary);
-        return open.get().tiers().commit(ids.leaderEpoch(), start, replacement).tryMap(isCommitted -> {
+        return open.get().tiers().commit(ids.leaderEpoch(), start, replacement).then(isCommitted -> {
             if (!isCommitted) return interrupted();
             onCommitted(before.objects());
-            return Result.of(true);
+            return Task.done();
         });
     }
 
@@ -203,7 +201,7 @@ public final class ManifestChange {
     }
 
     /// The failure of a change whose partition has been closed, or has another leader or other settings.
-    public static <T> Result<T> interrupted() {
-        return Result.failed(Failure.Kind.UNAVAILABLE, "the partition has changed meanwhile");
+    public static <T> Task<T> interrupted() {
+        return Task.failed("the partition has changed meanwhile");
     }
 }

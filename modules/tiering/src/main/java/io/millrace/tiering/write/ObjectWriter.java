@@ -40,7 +40,7 @@ public final class ObjectWriter {
     ///
     /// @param body           not empty; it must stay readable until the promise completes
     /// @param isWorthWaiting whether to go on trying while the store is unavailable
-    public Task<Boolean> write(String key, ObjectBody body, BooleanSupplier isWorthWaiting) {
+    public Task<?> write(String key, ObjectBody body, BooleanSupplier isWorthWaiting) {
         return access.after(rate.delayNs(
                         access.nowNs(),
                         body.sizeBytes(),
@@ -48,17 +48,17 @@ public final class ObjectWriter {
                 .then(_ -> attempt(key, new PacedBody(body, pace), isWorthWaiting, 1));
     }
 
-    private Task<Boolean> attempt(String key, ObjectBody body, BooleanSupplier isWorthWaiting, int number) {
+    private Task<?> attempt(String key, ObjectBody body, BooleanSupplier isWorthWaiting, int number) {
         if (!access.check().mayWrite())
             return Task.failed(Failure.Kind.REFUSED, access.check().status().problem());
         return access.store()
                 .put(key, body, access.loop())
                 .then(_ -> readBack(key, body))
-                .handle(result -> result instanceof Result.Failed<Boolean>(var failure)
-                                && number < maxAttempts(failure, isWorthWaiting)
-                        ? access.after(access.backoffNs(number))
-                                .then(_ -> attempt(key, body, isWorthWaiting, number + 1))
-                        : Task.completed(result));
+                .handle(result ->
+                        result instanceof Result.Failed<?>(var failure) && number < maxAttempts(failure, isWorthWaiting)
+                                ? access.after(access.backoffNs(number))
+                                        .then(_ -> attempt(key, body, isWorthWaiting, number + 1))
+                                : Task.completed(result));
     }
 
     private static int maxAttempts(Failure failure, BooleanSupplier isWorthWaiting) {
@@ -66,7 +66,7 @@ public final class ObjectWriter {
         return !failure.isOfObject() && isWorthWaiting.getAsBoolean() ? MAX_ATTEMPTS_DURING_OUTAGE : MAX_ATTEMPTS;
     }
 
-    private Task<Boolean> readBack(String key, ObjectBody body) {
+    private Task<?> readBack(String key, ObjectBody body) {
         int length = (int) Math.min(READ_BACK_BYTES, body.sizeBytes());
         long position = body.sizeBytes() - length;
         return access.store()
