@@ -215,6 +215,13 @@ public final class Task<T> {
         return allOf(lanes).map(_ -> true);
     }
 
+    /// Like [#forEachConcurrently], but goes on after a failure, and fails only at the end.
+    public static <I> Task<?> tryEach(List<I> items, int width, Function<I, ? extends Task<?>> step) {
+        var outcomes = new ArrayList<Result<?>>();
+        return forEachConcurrently(items, width, item -> step.apply(item).handle(outcome -> of(outcomes.add(outcome))))
+                .then(_ -> forEach(outcomes, Task::completed));
+    }
+
     /// Waits for all `tasks`, also after a failure. Completes with their values, or with the first failure.
     public static <T> Task<List<T>> allOf(List<? extends Task<? extends T>> tasks) {
         var values = new ArrayList<T>();

@@ -70,8 +70,13 @@ public final class StoreAccess {
 
     /// From which [StoreClock#backupMs] on an object may be deleted that this loop's image does not name.
     public long deletionDueMs() {
-        return Math.max(time.nowMs(), image().remoteLogs().clock().nowMs())
+        return Math.max(time.nowMs(), committedMs())
                 + Math.max(1, config.deleteDelay().toMillis());
+    }
+
+    /// The time of the [StoreClock] in this loop's image.
+    public long committedMs() {
+        return image().remoteLogs().clock().nowMs();
     }
 
     /// Whether that time has come, nothing is held, and this node [may delete][#mayDelete()].
@@ -102,11 +107,6 @@ public final class StoreAccess {
                         : shard.whenImageAt(peers.imageIndex())
                                 .flatMap(_ -> after(1))
                                 .then(_ -> Task.of(image())));
-    }
-
-    /// This cluster's note about the objects below `prefix`.
-    public Note note(String prefix, String name) {
-        return new Note(store, loop(), ObjectKeys.note(image().clusterId(), prefix, name));
     }
 
     /// Completes on this loop after `delayNs`.

@@ -3,17 +3,16 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Task;
-import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.garbage.IdSet;
+import io.millrace.tiering.garbage.Reading;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +38,8 @@ final class BackupRetention {
     private Map<Uuid, Integer> lastTopics = Map.of();
     private boolean isLastPinned;
 
-    /// See [StoredBackups#pins].
-    private Set<Long> pins = Set.of();
+    /// See [Notes#pinnedBackups].
+    private IdSet pins = IdSet.EMPTY;
 
     /// The time of the first backup during a hold. Later backups still replace each other.
     private long heldSinceMs = Long.MAX_VALUE;
@@ -87,16 +86,15 @@ final class BackupRetention {
                         && older.getLast().equals(lastKey)
                         && lastTopics.keySet().stream()
                                 .allMatch(id -> image.topic(id).isPresent()))) return Task.done();
-        var note = stored.pins(image.clusterId());
-        return ConfirmedRead.find(note::read).then(read -> {
+        var note = stored.notes(image.clusterId()).pinnedBackups();
+        return note.read().then(read -> {
             var wanted = older.stream().map(BackupKey::wallMs).collect(Collectors.toCollection(TreeSet::new));
             // if the note is corrupt, any backup may have been in it
-            read.ifPresent(
-                    times -> wanted.retainAll(LongStream.of(times).boxed().collect(Collectors.toSet())));
+            if (!(read instanceof Reading.Unreadable)) wanted.removeIf(time -> !read.has(ids -> ids.contains(time)));
             wanted.add(older.getLast().wallMs());
             if (lastKey != null) wanted.add(lastKey.wallMs());
-            pins = wanted;
-            return note.write(wanted.stream().mapToLong(Long::longValue).toArray());
+            pins = new IdSet(wanted.stream().mapToLong(Long::longValue));
+            return note.write(pins);
         });
     }
 

@@ -181,10 +181,7 @@ final class BackupWriter {
 
     /// What cannot be deleted now is listed again for the next backup.
     private Task<?> delete(List<BackupKey> keys) {
-        return Task.allOf(
-                permissions.mayDelete().getAsBoolean()
-                        ? keys.stream().limit(MAX_DELETIONS).map(stored::delete).toList()
-                        : List.of());
+        return stored.delete(keys.stream().limit(MAX_DELETIONS), permissions.mayDelete());
     }
 
     /// See [BackupRetention#pinLast].

@@ -8,16 +8,18 @@ import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
-import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
 import io.millrace.tiering.delay.DelayLogStore;
+import io.millrace.tiering.garbage.Deletions;
+import io.millrace.tiering.garbage.Notes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The backups in an object store, and the object that names its owner. Belongs to one event loop.
@@ -172,12 +174,11 @@ public final class StoredBackups {
         });
     }
 
-    /// The wall-clock times of the backups that [BackupRetention] does not thin out.
-    Note pins(String clusterId) {
-        return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.BACKUPS, "pinned"));
+    Notes notes(String clusterId) {
+        return new Notes(store, loop, clusterId);
     }
 
-    Task<?> delete(BackupKey key) {
-        return store.delete(key.toString(), loop);
+    Task<?> delete(Stream<BackupKey> keys, BooleanSupplier isAllowed) {
+        return new Deletions(store, loop, isAllowed).run(keys.map(BackupKey::toString));
     }
 }

@@ -4,15 +4,15 @@ import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
-import io.millrace.tiering.write.Retirements;
+import io.millrace.tiering.garbage.Garbage;
+import io.millrace.tiering.garbage.Retirements;
+import io.millrace.tiering.garbage.Verdict;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -28,13 +28,10 @@ public final class DelayLogSweep {
     /// Further parts are found by a later sweep.
     private static final int MAX_KEYS = 200_000;
 
-    private static final int DELETIONS_AT_A_TIME = 8;
-
     private final StoreAccess access;
     private final Consumer<Set<String>> onMissing;
 
-    /// By key, see [StoreAccess#deletionDueMs].
-    private final Map<String, Long> dueMs = new LinkedHashMap<>();
+    private final Garbage garbage;
 
     private long nextSweepNs;
     private boolean isRunning;
@@ -43,6 +40,7 @@ public final class DelayLogSweep {
     public DelayLogSweep(StoreAccess access, Consumer<Set<String>> onMissing) {
         this.onMissing = onMissing;
         this.access = access;
+        this.garbage = new Garbage(access);
         this.nextSweepNs = access.nowNs();
     }
 
@@ -50,10 +48,11 @@ public final class DelayLogSweep {
     public void onBackup(Collection<DelayLogCopy> copies) {
         var named = new LinkedHashSet<String>();
         copies.forEach(copy -> copy.parts().forEach(part -> named.add(part.key())));
-        named.forEach(dueMs::remove);
+        garbage.forgetIf(named::contains);
         if (copies.isEmpty() || isRunning || access.nowNs() - nextSweepNs < 0) return;
         isRunning = true;
-        deleteDue().then(_ -> findUnnamed(named)).thenAccept(result -> {
+        garbage.deleteDue();
+        findUnnamed(named).thenAccept(result -> {
             isRunning = false;
             nextSweepNs = access.nowNs() + access.config().deleteDelay().toNanos() / 2;
             if (result instanceof Result.Failed<?>(var failure))
@@ -63,16 +62,7 @@ public final class DelayLogSweep {
 
     /// Another node takes the backups now, and may name parts that this node has found.
     public void forget() {
-        dueMs.clear();
-    }
-
-    private Task<?> deleteDue() {
-        return Task.forEachConcurrently(
-                List.copyOf(dueMs.keySet()),
-                DELETIONS_AT_A_TIME,
-                key -> access.mayDelete(dueMs.getOrDefault(key, Long.MAX_VALUE))
-                        ? access.store().delete(key, access.loop()).map(_ -> dueMs.remove(key) != null)
-                        : Task.done());
+        garbage.forgetIf(_ -> true);
     }
 
     private Task<?> findUnnamed(Set<String> named) {
@@ -97,11 +87,11 @@ public final class DelayLogSweep {
     }
 
     private Task<?> retire(List<String> unnamed) {
-        return Retirements.expired(access, ObjectKeys.DELAYED, unnamed, DelayLogSweep::idOf)
-                .then(expired -> {
-                    expired.forEach(key -> dueMs.putIfAbsent(key, access.deletionDueMs()));
-                    return Task.done();
-                });
+        var ids = unnamed.stream().mapToLong(DelayLogSweep::idOf);
+        return Retirements.update(access, ObjectKeys.DELAYED, ids).onSuccess(retirements -> {
+            for (var key : unnamed)
+                if (retirements.verdict(idOf(key), access.committedMs()) instanceof Verdict.Delete) garbage.add(key);
+        });
     }
 
     private static long idOf(String key) {

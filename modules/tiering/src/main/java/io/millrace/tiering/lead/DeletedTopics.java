@@ -6,11 +6,15 @@ import io.millrace.model.Task;
 import io.millrace.store.Listing;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
-import io.millrace.tiering.read.Leftovers;
-import io.millrace.tiering.write.Deletions;
-import io.millrace.tiering.write.Retirements;
+import io.millrace.tiering.garbage.Deletions;
+import io.millrace.tiering.garbage.Evidence;
+import io.millrace.tiering.garbage.IdSet;
+import io.millrace.tiering.garbage.Reading;
+import io.millrace.tiering.garbage.RestoreNotes;
+import io.millrace.tiering.garbage.Retirements;
+import io.millrace.tiering.garbage.Verdict;
 import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -63,20 +67,18 @@ public final class DeletedTopics {
     /// A topic whose objects cannot be deleted holds up neither the other topics, nor those that are deleted later.
     private void run(ClusterImage image) {
         isRunning = true;
-        var outcomes = new ArrayList<Result<?>>();
-        var expired = access.store()
+        var tried = access.store()
                 .listAllFolders(ObjectKeys.TOPICS, access.loop())
-                .then(folders -> Retirements.expired(
-                        access,
-                        ObjectKeys.TOPICS,
-                        folders.stream()
-                                .flatMap(folder -> ObjectKeys.topicOf(folder.key()).stream())
-                                .filter(image::wasDeleted)
-                                .toList(),
-                        Uuid::getLeastSignificantBits));
-        var tried = expired.then(topics -> Task.forEach(
-                topics, topic -> deleteObjects(topic).mapResult(result -> Result.of(outcomes.add(result)))));
-        tried.then(_ -> Task.forEach(outcomes, Task::completed)).thenAccept(result -> {
+                .then(folders -> {
+                    var topics = folders.stream()
+                            .flatMap(folder -> ObjectKeys.topicOf(folder.key()).stream())
+                            .filter(image::wasDeleted)
+                            .toList();
+                    return Retirements.update(
+                                    access, ObjectKeys.TOPICS, topics.stream().mapToLong(IdSet::idOf))
+                            .then(retirements -> Task.tryEach(topics, 1, topic -> deleteObjects(topic, retirements)));
+                });
+        tried.thenAccept(result -> {
             isRunning = false;
             if (result instanceof Result.Failed<?>(var failure)) {
                 if (!isFailing) LOG.warn("the objects of deleted topics cannot be deleted now: {}", failure.message());
@@ -87,23 +89,32 @@ public final class DeletedTopics {
     }
 
     /// What a restore has not adopted stays, and so do the notes that say so.
-    private Task<?> deleteObjects(Uuid topic) {
-        var prefix = ObjectKeys.prefix(topic);
-        var leftovers = new Leftovers(access);
-        var deleted = deleteBelow(prefix, page -> leftovers.select(page, false));
-        return deleted.then(_ -> leftovers.hasFoundAny()
+    private Task<?> deleteObjects(Uuid topic, Retirements retirements) {
+        long nowMs = access.committedMs();
+        if (retirements.verdict(IdSet.idOf(topic), nowMs) instanceof Verdict.Wait) return Task.done();
+        var reader = new RestoreNotes.Reader(access);
+        var verdicts = new HashSet<Verdict>();
+        var deleted = deleteBelow(
+                ObjectKeys.prefix(topic),
+                key -> reader.read(key)
+                        .then(RestoreNotes::requireReadable)
+                        .map(notes -> new Evidence(Evidence.Owner.DELETED, new Reading.Absent<>(), notes, false))
+                        .map(evidence ->
+                                Verdict.ofSweep(key, Verdict.Writer.EARLIER_LEADER, evidence.with(retirements), nowMs))
+                        .onSuccess(verdicts::add)
+                        .map(Verdict.Delete.class::isInstance));
+        var ofNotes = ObjectKeys.note(access.image().clusterId(), ObjectKeys.prefix(topic), "");
+        return deleted.then(_ -> verdicts.contains(new Verdict.Keep(Verdict.Reason.UNADOPTED))
                 ? Task.done()
-                : deleteBelow(access.note(prefix, "").key(), page -> Task.of(page)));
+                : deleteBelow(ofNotes, _ -> Task.of(true)));
     }
 
-    private Task<?> deleteBelow(String prefix, Function<List<Listing.Entry>, Task<List<Listing.Entry>>> filter) {
-        return access.store()
-                .forEachPage(
-                        prefix,
-                        access.loop(),
-                        page -> filter.apply(page.entries().stream()
-                                        .filter(entry -> entry.key().startsWith(prefix))
-                                        .toList())
-                                .then(objects -> Deletions.run(access, objects, () -> access.mayDelete(dueMs))));
+    private Task<?> deleteBelow(String prefix, Function<String, Task<Boolean>> mayGo) {
+        return access.store().forEachPage(prefix, access.loop(), page -> {
+            var listed = page.entries().stream().map(Listing.Entry::key).filter(key -> key.startsWith(prefix));
+            var keys = new ArrayList<String>();
+            return Task.forEach(listed.toList(), key -> mayGo.apply(key).map(goes -> goes && keys.add(key)))
+                    .then(_ -> Deletions.dueAt(dueMs, access).run(keys.stream()));
+        });
     }
 }

@@ -11,13 +11,15 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.RemoteObject;
-import io.millrace.tiering.read.Adoption;
-import io.millrace.tiering.read.Leftovers;
-import io.millrace.tiering.read.NamedObjects;
+import io.millrace.tiering.garbage.Evidence;
+import io.millrace.tiering.garbage.IdSet;
+import io.millrace.tiering.garbage.Reading;
+import io.millrace.tiering.garbage.RestoreNotes;
+import io.millrace.tiering.garbage.Verdict;
 import io.millrace.tiering.read.StoredObjects;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +36,9 @@ final class Inventory {
     private final RemoteLog remote;
     private final long endedIds;
 
-    private final List<Listing.Entry> retired = new ArrayList<>();
-    private final List<Listing.Entry> foreign = new ArrayList<>();
+    private final Map<Listing.Entry, Verdict.Writer> unnamed = new LinkedHashMap<>();
+    private Reading<IdSet> namedSet = new Reading.Unreadable<>("the manifest is missing or corrupt");
+    private RestoreNotes restore = RestoreNotes.NONE;
     private Optional<StoredObjects.Contents> named = Optional.empty();
 
     /// The leader epochs of the offsets before [#storedEnd]. The log knows the later epochs.
@@ -67,7 +70,7 @@ final class Inventory {
         var inventory = new Inventory(access, leadership, leadership.ids().count());
         inventory.storedEpochs = EpochHistory.of(repair.epochs());
         inventory.storedEnd = repair.endOffset();
-        var kept = NamedObjects.of(repair.objects().stream().map(RemoteObject::id));
+        var kept = IdSet.of(repair.objects().stream().map(RemoteObject::id));
         return inventory
                 .stored
                 .list()
@@ -92,31 +95,34 @@ final class Inventory {
                 named.map(StoredObjects.Contents::objects).orElse(List.of()), remote.startOffset());
         return stored.missing(needed, listed).then(absent -> {
             missing = absent;
-            return classifyUnnamed(listed, NamedObjects.of(named));
+            return classifyUnnamed(listed, IdSet.of(namedIds()));
         });
     }
 
-    private Task<?> classifyUnnamed(Map<String, Long> listed, NamedObjects ids) {
-        var unnamed = listed.entrySet().stream()
+    private Task<?> classifyUnnamed(Map<String, Long> listed, IdSet ids) {
+        namedSet = new Reading.Present<>(ids);
+        var evidence = evidence();
+        var entries = listed.entrySet().stream()
                 .map(entry -> new Listing.Entry(entry.getKey(), entry.getValue()))
-                .filter(entry -> !ids.contains(idOf(entry)))
+                .filter(entry -> !evidence.isNamed(idOf(entry)))
                 .toList();
-        boolean areAllOwn = unnamed.stream().allMatch(entry -> leadership.ids().contains(idOf(entry)));
-        return (areAllOwn ? Task.of(Adoption.NONE) : new Leftovers(access).adoptionOf(leadership.id()))
-                .then(adoption -> Task.forEach(unnamed, entry -> classify(entry, adoption)));
+        boolean areAllOwn = entries.stream().map(Inventory::idOf).allMatch(leadership.ids()::contains);
+        var read = areAllOwn ? Task.of(RestoreNotes.NONE) : new RestoreNotes.Reader(access).read(leadership.id());
+        return read.then(RestoreNotes::requireReadable).then(notes -> {
+            restore = notes;
+            return Task.forEach(entries, entry -> writerOf(entry).onSuccess(writer -> unnamed.put(entry, writer)));
+        });
     }
 
-    private Task<?> classify(Listing.Entry entry, Adoption adoption) {
+    private Task<Verdict.Writer> writerOf(Listing.Entry entry) {
         var id = idOf(entry);
-        boolean isOwn = leadership.ids().contains(id);
-        boolean isLeftOver = adoption.excludes(id);
-        var isUnknown = isOwn || isLeftOver || !ObjectKeys.Kind.MANIFEST.matches(entry.key())
-                ? Task.of(false)
-                : isOfOtherHistory(id);
-        return isUnknown.onSuccess(unknown -> {
-            hasUnknownRecords |= unknown;
-            if (!unknown && !isLeftOver && leadership.ids().isBefore(id, endedIds)) retired.add(entry);
-            else if (!isOwn) foreign.add(entry);
+        boolean hasEnded = leadership.ids().isBefore(id, endedIds);
+        if (leadership.ids().contains(id))
+            return Task.of(hasEnded ? Verdict.Writer.ENDED_CHANGE : Verdict.Writer.RUNNING_CHANGE);
+        boolean isSuspect = !restore.excludes(id) && ObjectKeys.Kind.MANIFEST.matches(entry.key());
+        return (isSuspect ? isOfOtherHistory(id) : Task.of(false)).map(isUnknown -> {
+            hasUnknownRecords |= isUnknown;
+            return hasEnded && !isUnknown ? Verdict.Writer.EARLIER_LEADER : Verdict.Writer.OTHER_HISTORY;
         });
     }
 
@@ -149,7 +155,9 @@ final class Inventory {
     ///
     /// @param replaceableMs before a backup of this time, no object of [#remote] was deleted
     private Task<Inventory> confirm(long replaceableMs) {
-        if (isComplete() && foreign.isEmpty()) return Task.of(this);
+        boolean hasForeign = unnamed.containsValue(Verdict.Writer.OTHER_HISTORY)
+                || unnamed.keySet().stream().map(Inventory::idOf).anyMatch(restore::excludes);
+        if (isComplete() && !hasForeign) return Task.of(this);
         return access.latestImage().then(image -> {
             boolean mayBeReplaced = !leadership.remote().equals(remote)
                     && image.remoteLogs().clock().backupMs() >= replaceableMs;
@@ -167,10 +175,6 @@ final class Inventory {
         return named.stream().flatMap(StoredObjects.Contents::ids);
     }
 
-    StoredObjects stored() {
-        return stored;
-    }
-
     /// Then nothing is known about the other objects.
     private boolean lacksManifest() {
         return remote.objects() != null && named.isEmpty();
@@ -184,18 +188,15 @@ final class Inventory {
         return hasUnknownRecords;
     }
 
-    /// Whether an earlier leader has stored records that this leader has yet to upload.
-    boolean awaitsUpload() {
-        return awaitsUpload;
+    /// An orphan may be the last copy of its records while objects are missing, records are unknown, or an earlier
+    /// leader has stored records that this leader has yet to upload.
+    Evidence evidence() {
+        return new Evidence(
+                Evidence.Owner.EXISTS, namedSet, restore, !isComplete() || hasUnknownRecords || awaitsUpload);
     }
 
-    /// What this cluster has replaced, or failed to commit. Holds only if it has no unknown records.
-    List<Listing.Entry> retired() {
-        return retired;
-    }
-
-    /// What a restore has not adopted, or another history of this cluster has written.
-    List<Listing.Entry> foreign() {
-        return foreign;
+    /// The listed objects that the manifest does not name.
+    Map<Listing.Entry, Verdict.Writer> unnamed() {
+        return unnamed;
     }
 }

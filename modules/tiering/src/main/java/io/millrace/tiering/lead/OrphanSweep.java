@@ -4,8 +4,10 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Task;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.write.Retirements;
+import io.millrace.tiering.garbage.Retirements;
+import io.millrace.tiering.garbage.Verdict;
 import io.millrace.tiering.write.WriteContext;
+import java.util.stream.LongStream;
 
 /// Acts on the [Inventory] of a partition.
 ///
@@ -29,15 +31,22 @@ final class OrphanSweep {
     }
 
     private static Task<Boolean> collect(WriteContext context, PartitionId partition, Inventory inventory) {
-        if (inventory.awaitsUpload()) return Task.of(false);
-        return Retirements.expired(
-                        context.access(),
-                        ObjectKeys.prefix(partition),
-                        inventory.retired(),
-                        entry -> Inventory.idOf(entry).nonce())
-                .map(expired -> {
-                    expired.forEach(entry -> context.garbage().add(entry.key()));
-                    return !context.garbage().isFull();
-                });
+        var access = context.access();
+        var evidence = inventory.evidence();
+        // the retirements stay as they are, so that no wait begins again
+        if (evidence.isHeld()) return Task.of(false);
+        var retired = LongStream.builder();
+        inventory.unnamed().forEach((entry, writer) -> {
+            if (Verdict.ofSweep(entry.key(), writer, evidence, access.committedMs()) instanceof Verdict.Wait)
+                retired.add(Inventory.idOf(entry).nonce());
+        });
+        var updated = Retirements.update(access, ObjectKeys.prefix(partition), retired.build());
+        return updated.map(evidence::with).map(complete -> {
+            inventory.unnamed().forEach((entry, writer) -> {
+                if (Verdict.ofSweep(entry.key(), writer, complete, access.committedMs()) instanceof Verdict.Delete)
+                    context.garbage().add(entry.key());
+            });
+            return !context.garbage().isFull();
+        });
     }
 }

@@ -6,8 +6,8 @@ import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.read.Adoption;
-import io.millrace.tiering.write.Deletions;
+import io.millrace.tiering.garbage.Discard;
+import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
 import io.millrace.tiering.write.WriteContext;
@@ -46,14 +46,16 @@ record PartitionDiscard(WriteContext context, Leadership leadership, Permits tra
     }
 
     private Task<StorageAnswer.Discarded> delete(Inventory inventory, long lostOffsets) {
-        return Deletions.discardLeftovers(context.access(), inventory.foreign(), query.isDryRun())
+        return new Discard(context.access(), query.isDryRun())
+                .run(leadership.id(), inventory.unnamed(), inventory.evidence())
                 .then(deleted -> (query.isDryRun() ? Task.done() : release(inventory))
                         .map(_ -> deleted.plus(new StorageAnswer.Discarded(1, 0, 0, lostOffsets))));
     }
 
     private Task<?> release(Inventory inventory) {
         var access = context.access();
-        return Adoption.extend(inventory.stored(), access.image().clusterId(), inventory.namedIds())
+        return new Notes(access)
+                .adopt(leadership.id(), inventory.namedIds())
                 .then(_ -> Task.forEach(
                         List.of(Hold.Reason.values()),
                         reason -> access.holds().release(new Hold(reason, leadership.id()), access)));

@@ -6,7 +6,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Task;
 import io.millrace.store.ObjectStore;
 import io.millrace.tiering.access.ConfirmedRead;
-import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkContent;
@@ -136,10 +135,5 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
 
     public String key(ObjectId id, ObjectKeys.Kind kind) {
         return ObjectKeys.of(partition, id, kind);
-    }
-
-    /// A note of a cluster about this partition.
-    public Note note(String clusterId, String name) {
-        return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.prefix(partition), name));
     }
 }

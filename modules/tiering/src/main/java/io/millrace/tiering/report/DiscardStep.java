@@ -1,8 +1,10 @@
 package io.millrace.tiering.report;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.Failure;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
@@ -15,10 +17,14 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.delay.DelayLogStore;
-import io.millrace.tiering.read.Leftovers;
-import io.millrace.tiering.write.Deletions;
-import java.util.ArrayList;
+import io.millrace.tiering.garbage.Discard;
+import io.millrace.tiering.garbage.Evidence;
+import io.millrace.tiering.garbage.Reading;
+import io.millrace.tiering.garbage.RestoreNotes;
+import io.millrace.tiering.garbage.Verdict;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
 /// One step of `millrace storage discard`; see [StorageQuery.Discard]. Runs on the first event loop.
@@ -28,7 +34,7 @@ final class DiscardStep {
     private final StorageQueries.Store store;
     private final StoreAccess access;
     private final StorageQuery.Discard query;
-    private final Leftovers leftovers;
+    private final RestoreNotes.Reader restoreNotes;
     private Discarded total = Discarded.NONE;
 
     DiscardStep(Shards shards, StorageQueries.Store store, StorageQuery.Discard query) {
@@ -36,7 +42,7 @@ final class DiscardStep {
         this.store = store;
         this.access = store.loops().all().getFirst().context().access();
         this.query = query;
-        this.leftovers = new Leftovers(access);
+        this.restoreNotes = new RestoreNotes.Reader(access);
     }
 
     Promise<StorageAnswer> run() {
@@ -50,14 +56,10 @@ final class DiscardStep {
                 ? Task.done()
                 : refuse("this node cannot delete objects; see `millrace storage status`");
         return checked.then(_ -> query.topic().isEmpty() ? discardOutsidePartitions() : discardInTopic())
-                .result()
-                .map(result -> result instanceof Result.Failed<?>(var failure)
-                        ? new StorageAnswer.Failed(
-                                failure.kind() == Failure.Kind.REFUSED
-                                        ? Errors.POLICY_VIOLATION
-                                        : Errors.KAFKA_STORAGE_ERROR,
-                                failure.message())
-                        : total);
+                .<StorageAnswer>map(_ -> total)
+                .orElse(failure -> new StorageAnswer.Failed(
+                        failure.kind() == Failure.Kind.REFUSED ? Errors.POLICY_VIOLATION : Errors.KAFKA_STORAGE_ERROR,
+                        failure.message()));
     }
 
     private Task<?> discardInTopic() {
@@ -75,7 +77,8 @@ final class DiscardStep {
                                 access.shard(),
                                 _ -> store.loops().of(shard).discard(query),
                                 List::<Result<Discarded>>of)
-                        .then(results -> Task.forEach(results, result -> Task.completed(count(result))))));
+                        .then(results -> Task.forEach(
+                                results, result -> Task.completed(result).onSuccess(this::count)))));
     }
 
     /// Backups go first, so that none names a deleted object.
@@ -127,31 +130,32 @@ final class DiscardStep {
     /// The image must be newer than the listing: a topic may just have been created. What this cluster has written
     /// to a deleted topic stays for as long as its backups name it.
     private Task<?> discardOfOtherPartitions(Listing page) {
-        return access.latestImage().then(image -> {
-            var unknown = new ArrayList<Listing.Entry>();
-            var deleted = new ArrayList<Listing.Entry>();
-            for (var entry : page.entries())
-                ObjectKeys.idOf(entry.key())
-                        .flatMap(_ -> ObjectKeys.partitionOf(entry.key()))
-                        .filter(partition -> image.partition(partition).isEmpty())
-                        .ifPresent(partition -> (image.wasDeleted(partition.topicId()) ? deleted : unknown).add(entry));
-            return discard(unknown)
-                    .then(_ -> leftovers
-                            .select(deleted, true)
-                            .then(found -> Deletions.discardLeftovers(access, found, query.isDryRun())
-                                    .mapResult(this::count)));
-        });
+        var byPartition = new LinkedHashMap<PartitionId, Map<Listing.Entry, Verdict.Writer>>();
+        for (var entry : page.entries())
+            ObjectKeys.partitionOf(entry.key())
+                    .map(partition -> byPartition.computeIfAbsent(partition, _ -> new LinkedHashMap<>()))
+                    .ifPresent(objects -> objects.put(entry, Verdict.Writer.EARLIER_LEADER));
+        var partitions = List.copyOf(byPartition.entrySet());
+        return access.latestImage()
+                .then(image -> Task.forEach(partitions, each -> discard(each.getKey(), each.getValue(), image)));
+    }
+
+    private Task<?> discard(PartitionId partition, Map<Listing.Entry, Verdict.Writer> objects, ClusterImage image) {
+        var owner = Evidence.Owner.of(partition, image);
+        if (owner == Evidence.Owner.EXISTS) return Task.done();
+        var read = owner == Evidence.Owner.DELETED ? restoreNotes.read(partition) : Task.of(RestoreNotes.NONE);
+        return read.then(RestoreNotes::requireReadable)
+                .map(notes -> new Evidence(owner, new Reading.Absent<>(), notes, false))
+                .then(evidence -> new Discard(access, query.isDryRun()).run(partition, objects, evidence))
+                .onSuccess(this::count);
     }
 
     private Task<?> discard(List<Listing.Entry> objects) {
-        return Deletions.discard(access, objects, query.isDryRun()).mapResult(this::count);
+        return new Discard(access, query.isDryRun()).run(objects).onSuccess(this::count);
     }
 
-    private Result<Boolean> count(Result<Discarded> result) {
-        return result.map(discarded -> {
-            total = total.plus(discarded);
-            return true;
-        });
+    private void count(Discarded discarded) {
+        total = total.plus(discarded);
     }
 
     private static Task<?> refuse(String reason) {

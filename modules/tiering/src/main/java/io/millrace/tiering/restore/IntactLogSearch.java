@@ -11,7 +11,8 @@ import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.RemoteObject;
-import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.garbage.Adoption;
+import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -79,7 +80,9 @@ public final class IntactLogSearch {
             if (best == null)
                 log.warn("its manifest cannot be read: there is no object %s, or it is corrupt".formatted(namedKey()));
             else namedManifest = best.contents().manifest();
-            var tried = mayRepair ? Adoption.read(stored, clusterId).then(this::considerNeighbours) : Task.done();
+            var notes = new Notes(stored.store(), stored.loop(), clusterId);
+            var tried =
+                    mayRepair ? notes.requireAdoption(stored.partition()).then(this::considerNeighbours) : Task.done();
             return tried.onSuccess(_ -> conclude(mayRepair));
         });
     }

@@ -9,7 +9,7 @@ import io.millrace.model.Task;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.format.Manifest;
-import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,12 +33,12 @@ final class LaterManifestSearch {
             .reversed();
 
     private final StoredObjects stored;
-    private final String clusterId;
+    private final Notes notes;
     private final RemoteLog known;
 
     LaterManifestSearch(StoredObjects stored, ClusterImage image) {
         this.stored = stored;
-        this.clusterId = image.clusterId();
+        this.notes = new Notes(stored.store(), stored.loop(), image.clusterId());
         this.known = image.remoteLogs().of(stored.partition());
     }
 
@@ -46,7 +46,7 @@ final class LaterManifestSearch {
     ///
     /// @param untilMs on the clock of the store; uploads with later records are left out
     Task<Optional<RemoteLog>> findContinuation(long untilMs) {
-        return Adoption.read(stored, clusterId)
+        return notes.requireAdoption(stored.partition())
                 .then(adoption -> find(
                         known.startOffset(),
                         (id, manifest) -> !adoption.excludes(id)
@@ -69,7 +69,7 @@ final class LaterManifestSearch {
         var own = named == null
                 ? Task.of(Optional.<Manifest>empty())
                 : ConfirmedRead.find(() -> stored.manifest(named.manifest()));
-        return own.then(history -> Adoption.read(stored, clusterId)
+        return own.then(history -> notes.requireAdoption(stored.partition())
                 .then(adoption -> find(0, (id, manifest) -> {
                     long last = manifest.lastObject().offsets().end() - 1;
                     if (last >= known.endOffset()) return true;

@@ -13,7 +13,8 @@ import io.millrace.store.ObjectStore;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.delay.DelayLogStore;
-import io.millrace.tiering.read.Leftovers;
+import io.millrace.tiering.garbage.IdSet;
+import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// What a restore makes of a backup, given what the store really has.
@@ -115,7 +117,9 @@ public record RestorePlan(
                 .flatMap(record ->
                         record instanceof MetadataRecord.TopicTombstone(var topic) ? Stream.of(topic) : Stream.empty());
         var restored = logs.keySet().stream().map(PartitionId::topicId).distinct();
-        return Leftovers.keepTopics(Stream.concat(deleted, restored), store, loop, clusterId)
+        var topics = Stream.concat(deleted, restored).mapToLong(IdSet::idOf);
+        var note = new Notes(store, loop, clusterId).keptTopics();
+        return note.write(new IdSet(LongStream.concat(LongStream.of(0), topics)))
                 .then(_ -> Task.forEachConcurrently(
                         List.copyOf(logs.values()),
                         Reconciliation.LOGS_AT_A_TIME,

@@ -15,8 +15,9 @@ import io.millrace.tiering.format.ManifestCodec;
 import io.millrace.tiering.format.Page;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.format.Totals;
-import io.millrace.tiering.read.Adoption;
-import io.millrace.tiering.read.Inheritance;
+import io.millrace.tiering.garbage.Adoption;
+import io.millrace.tiering.garbage.IdSet;
+import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -134,13 +135,15 @@ public final class RestoredLog {
         var written = Task.forEach(
                 List.copyOf(newObjects.entrySet()),
                 object -> object.getValue().get().then(bytes -> put(object.getKey(), bytes)));
-        return written.then(_ -> contents())
-                .then(contents -> Inheritance.write(
-                                stored, clusterId, contents.stream().flatMap(StoredObjects.Contents::ids))
-                        .then(_ -> Adoption.of(
-                                        firstEpoch(),
-                                        contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds))
-                                .write(stored, clusterId)));
+        return written.then(_ -> contents()).then(contents -> {
+            var notes = new Notes(stored.store(), stored.loop(), clusterId);
+            var adopted = IdSet.of(contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds));
+            var noted = contents.isEmpty()
+                    ? Task.done()
+                    : notes.inherited(stored.partition())
+                            .write(IdSet.of(contents.get().ids()));
+            return noted.then(_ -> notes.adopted(stored.partition()).write(new Adoption(firstEpoch(), adopted)));
+        });
     }
 
     /// The manifest and pages of the backup stay, so that it can be restored again.

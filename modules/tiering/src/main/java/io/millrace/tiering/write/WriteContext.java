@@ -1,6 +1,7 @@
 package io.millrace.tiering.write;
 
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.garbage.Garbage;
 import io.millrace.tiering.read.Downloads;
 import io.millrace.tiering.read.Manifests;
 

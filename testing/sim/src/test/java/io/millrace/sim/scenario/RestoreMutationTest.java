@@ -28,7 +28,7 @@ class RestoreMutationTest {
                 new Mutation(
                         "forget what a restore has left over",
                         "O10 L3",
-                        "tiering.read.Adoption",
+                        "tiering.garbage.Adoption",
                         "excludes",
                         new EmptyBody()),
                 new Mutation(

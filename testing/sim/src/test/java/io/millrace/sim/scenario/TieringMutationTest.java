@@ -37,8 +37,8 @@ class TieringMutationTest {
                 new Mutation(
                         "take every listed object for an orphan",
                         "O4",
-                        "tiering.read.NamedObjects",
-                        "contains",
+                        "tiering.garbage.Evidence",
+                        "isNamed",
                         new EmptyBody()),
                 new Mutation(
                         "sweep the objects of an upload that still runs",

@@ -1,4 +1,4 @@
-package io.millrace.tiering.write;
+package io.millrace.tiering.garbage;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.Result;
@@ -7,11 +7,14 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.LinkedHashMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The objects that no committed manifest names, and none can name in the future. Belongs to one event loop.
+/// The objects that no committed manifest or new backup names, and none can name in the future.
+/// Belongs to one event loop.
 ///
 /// An object is deleted when a backup is complete that was taken `object.store.delete.delay.ms` after the object
 /// was added here. Until then readers with an older manifest, a restore, or a read-only cluster may need it.
@@ -21,7 +24,6 @@ public final class Garbage {
 
     private static final Logger LOG = LoggerFactory.getLogger(Garbage.class);
     private static final int MAX_KEYS = 50_000;
-    private static final int MAX_DELETING = 8;
 
     private final StoreAccess access;
     /// By key, from which [StoreClock#backupMs] on the object may be deleted; in that order.
@@ -51,9 +53,12 @@ public final class Garbage {
 
     /// A repair may name the garbage of a held partition again. The sweep after the hold finds the rest.
     public void forget(Set<PartitionId> partitions) {
-        dueMs.keySet()
-                .removeIf(key ->
-                        ObjectKeys.partitionOf(key).filter(partitions::contains).isPresent());
+        forgetIf(key -> ObjectKeys.partitionOf(key).filter(partitions::contains).isPresent());
+    }
+
+    /// Keeps the objects that may be named again.
+    public void forgetIf(Predicate<String> isWanted) {
+        dueMs.keySet().removeIf(isWanted);
     }
 
     public boolean isFull() {
@@ -65,14 +70,14 @@ public final class Garbage {
         var held = access.holds().all().stream().map(Hold::partition).collect(Collectors.toSet());
         if (!held.isEmpty() && !held.equals(forgotten)) forget(held);
         forgotten = held;
-        while (deleting < MAX_DELETING
+        while (deleting < Deletions.AT_A_TIME
                 && !dueMs.isEmpty()
                 && access.nowNs() - retryNs >= 0
                 && access.mayDelete(dueMs.firstEntry().getValue())) {
             var next = dueMs.pollFirstEntry();
             deleting++;
-            access.store()
-                    .delete(next.getKey(), access.loop())
+            Deletions.dueAt(next.getValue(), access)
+                    .run(Stream.of(next.getKey()))
                     .thenAccept(result -> onDeleted(next.getKey(), next.getValue(), result));
         }
     }

@@ -1,0 +1,5 @@
+/// Tests of `tiering.garbage`.
+@NullMarked
+package io.millrace.tiering.garbage;
+
+import org.jspecify.annotations.NullMarked;
