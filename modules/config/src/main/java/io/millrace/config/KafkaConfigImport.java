@@ -98,6 +98,9 @@ public record KafkaConfigImport(List<Setting> settings, List<StartupConfig.Probl
                     name,
                     newDirectories(entry.value()),
                     "Kafka's data stays where it is; copy topics with millrace link create");
+        if (name.equals(PeerSettings.VOTERS.name()) || name.equals(PeerSettings.BOOTSTRAP_SERVERS.name()))
+            return Setting.omitted(
+                    entry, Outcome.LEFT_OUT, KafkaSettingNotes.of(name).orElseThrow());
         // the files of Kafka's brokers alone would give a cluster with one voter
         if (name.equals(ServerSettings.PROCESS_ROLES.name()))
             return Setting.omitted(

@@ -35,7 +35,8 @@ public final class ServerSettings {
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> CHANGE_ROLES = ConfigKey.ofBoolean("process.roles.change", false)
             .doc("Whether process.roles also changes the roles of a node that has been started before, and"
-                    + " makes a broker in a cluster without dedicated controllers.");
+                    + " makes a broker in a cluster without dedicated controllers."
+                    + " If it is set to false, a new dedicated controller leaves the votes to nodes with both roles.");
 
     public static final ConfigKey<List<String>> LOG_DIRS = ConfigKey.ofList("log.dirs", "")
             .doc("The log directories, one for each disk. The first is the data directory: it also has the"
@@ -68,7 +69,7 @@ public final class ServerSettings {
             .doc("The security protocol of each listener name.");
 
     public static final ConfigKey<List<String>> CONTROLLER_LISTENERS = ConfigKey.ofList("controller.listener.names", "")
-            .doc("Listeners with these names are ignored: the metadata quorum uses cluster.listen.");
+            .doc("Listeners with these names serve no clients; a listed voter listens for other nodes there.");
 
     public static final ConfigKey<Boolean> INSECURE_OK = ConfigKey.ofBoolean("insecure.ok", false)
             .doc("Whether other machines may reach listeners that have no encryption or no access control.");
@@ -110,7 +111,8 @@ public final class ServerSettings {
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> AWAIT_SECOND_NODE = ConfigKey.ofBoolean("cluster.await.second.node", false)
             .doc("Whether a new cluster serves clients only once a second node has joined. Then a first node that"
-                    + " has lost its disk takes no records for a new cluster while the other nodes are down.");
+                    + " has lost its disk takes no records for a new cluster while the other nodes are down."
+                    + " A new node with a list of other nodes turns this on, unless it is set.");
 
     // ---- network limits
 
@@ -393,6 +395,8 @@ public final class ServerSettings {
                             CLUSTER_LISTEN,
                             CLUSTER_ADVERTISE,
                             AWAIT_SECOND_NODE,
+                            PeerSettings.VOTERS,
+                            PeerSettings.BOOTSTRAP_SERVERS,
                             NETWORK_THREADS,
                             IO_THREADS,
                             REQUEST_MAX_BYTES,

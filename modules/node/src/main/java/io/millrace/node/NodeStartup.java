@@ -28,6 +28,7 @@ import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.node.cluster.ClusterMetrics;
 import io.millrace.node.cluster.ClusterPeers;
+import io.millrace.node.cluster.ClusterSearch;
 import io.millrace.node.cluster.DemotionMetrics;
 import io.millrace.node.cluster.IsrMetrics;
 import io.millrace.node.cluster.JoinOptions;
@@ -86,11 +87,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -112,9 +109,6 @@ final class NodeStartup {
     /// Operators know these lines by the name of the server.
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
-    /// A check takes about 10 ms.
-    private static final int MAX_WAITING_LOGINS = 500;
-
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -122,6 +116,7 @@ final class NodeStartup {
     private record LocalParts(
             NodeConfig config,
             NodeCredentials credentials,
+            JoinOptions joinOptions,
             NodeFiles files,
             Optional<OwnCertificate> ownCertificate,
             KafkaListeners listeners,
@@ -186,7 +181,7 @@ final class NodeStartup {
         return serveClients(local, member, partitions);
     }
 
-    private LocalParts openLocalParts(NodeConfig initialConfig, JoinOptions joinOptions, RestoreOptions restoreOptions)
+    private LocalParts openLocalParts(NodeConfig initialConfig, JoinOptions given, RestoreOptions restoreOptions)
             throws StartupException, InterruptedException {
         var resolvedListeners = KafkaListeners.resolve(initialConfig, clock);
         ClientState.METRIC_SERIES.exportUsage(metrics, metrics::fullestFamilyPercent);
@@ -195,17 +190,18 @@ final class NodeStartup {
         MonitoringServerStartup monitoring = MonitoringServerStartup.needsOwnCertificate(initialConfig)
                 ? null
                 : resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
-        ClusterFiles.repair(initialConfig.dataDir(), joinOptions);
+        ClusterFiles.repair(initialConfig.dataDir(), given);
+        var join = new ClusterSearch(initialConfig, given, restoreOptions.isRequested(), clock).run();
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
                 ConfigValues.of(initialConfig.layers().startup()),
                 restoreOptions,
-                joinOptions.memberAddress().isPresent(),
+                join.memberAddress().isPresent(),
                 clock,
                 Thread::sleep));
         DataDirSetup.create(initialConfig.dataDir());
         var disk = new LocalDisk();
-        var credentials = NodeCredentials.loadOrCreate(initialConfig, joinOptions, disk, clock);
+        var credentials = NodeCredentials.loadOrCreate(initialConfig, join, disk, clock);
         var identity = credentials.identity();
         var config = initialConfig.withNodeId(identity.nodeId());
         MonitoringServerStartup.startExport(config, metrics, identity.clusterId())
@@ -223,7 +219,16 @@ final class NodeStartup {
         progress.setLogDir(logDirectories::status);
         BlockedLoops.watch(loops, logDirectories::status);
         return new LocalParts(
-                config, credentials, files, ownCertificate, listeners, monitoring, restore, logDirectories, loops);
+                config,
+                credentials,
+                join,
+                files,
+                ownCertificate,
+                listeners,
+                monitoring,
+                restore,
+                logDirectories,
+                loops);
     }
 
     private Membership joinCluster(LocalParts local) throws StartupException, InterruptedException {
@@ -234,7 +239,8 @@ final class NodeStartup {
         local.restore().createMetadata(local.identity());
         var recoveryFiles = local.files().openRecoveryFiles();
         var partitionHandler = new DeferredFrameHandler();
-        var peerNetwork = resources.push(PeerNetwork.open(config, local.credentials(), loops, partitionHandler, clock));
+        var peerNetwork = resources.push(
+                PeerNetwork.open(config, local.credentials(), local.joinOptions(), loops, partitionHandler, clock));
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
         var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
@@ -246,6 +252,7 @@ final class NodeStartup {
                 recovered);
         var generationWatch = resources.push(peerNetwork.serveRecoveries(recovery, loops, local.key()));
         generationWatch.start();
+        resources.push(peerNetwork.watchPeers(local.joinOptions(), quorum, loops, local.key()));
 
         var endpoints = new ArrayList<>(local.listeners().advertisedEndpoints(config, peerNetwork.defaultHost()));
         endpoints.add(peerNetwork.endpoint());
@@ -403,7 +410,7 @@ final class NodeStartup {
                 : Optional.<Administrator>empty();
         var rates = new ConnectionRates(NodeConfig.maxConnectionRate(config.values()));
         AddressQuotas.apply(quorum, member.configs()::serverValues, rates, loops.control());
-        var passwordThreads = resources.push(passwordThreads(config.loopCount()));
+        var passwordThreads = resources.push(KafkaListeners.passwordThreads(config.loopCount()));
         var passwordKey = new byte[32];
         new SecureRandom().nextBytes(passwordKey);
         var passwordChecks = new PasswordChecks(passwordThreads, passwordKey);
@@ -443,11 +450,14 @@ final class NodeStartup {
         local.monitoring().serve(restApi);
         local.monitoring().serve(http.schemaApi(sessions, schemaStore));
         resources.push(broker.shards()::markStopping);
-        resources.push(member.registration()::shutDownControlled);
+        resources.push(() -> {
+            if (!peerNetwork.conflict().isDetected()) member.registration().shutDownControlled();
+        });
         resources.push(restApi);
         resources.push(http.queueGauges(listeners, partitions.context().metrics()));
         progress.setMetadata(config.nodeId(), quorum::image);
-        progress.setPeerCheck(quorum.peers().health()::lacksPeers);
+        progress.setPeerCheck(
+                () -> stopReason.isDone() || quorum.peers().health().lacksPeers());
         progress.startStage("partitions");
         broker.onPartitionsOpen(partitions.context(), quorum, () -> {
             progress.complete();
@@ -470,18 +480,5 @@ final class NodeStartup {
         member.recovery().markServing();
 
         return new NodeServer(config, resources, banner, stopReason, recovered);
-    }
-
-    /// Threads for passwords, with half of the cores, so that clients that log in do not delay others. If too many
-    /// wait, further ones have to connect again.
-    private static ExecutorService passwordThreads(int cores) {
-        int threads = Math.max(1, cores / 2);
-        return new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING_LOGINS),
-                Thread.ofPlatform().name("passwords-", 0).factory());
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.node;
 
 import io.millrace.config.ConfigValues;
-import io.millrace.config.StartupConfig;
 import io.millrace.model.system.LinuxFeature;
 import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.cluster.PeerSetup;
 import io.millrace.node.container.Container;
 import io.millrace.node.container.ContainerSetup;
 import io.millrace.node.logging.StderrLogProvider;
@@ -18,6 +18,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -45,7 +46,8 @@ final class StartCommand {
             System.out.println(options.isJson() ? run.json() : run.text());
             return;
         }
-        serve(settings, options.joinOptions(System.getenv()), options.restoreOptions(), startNs);
+        var setup = PeerSetup.of(settings.texts(), options.joinOptions(System.getenv()));
+        serve(setup.texts(), setup.options(), options.restoreOptions(), startNs);
     }
 
     /// The same for `start --container`.
@@ -55,15 +57,15 @@ final class StartCommand {
         var setup = ContainerSetup.of(Container.current());
         for (var note : setup.settings().warnings()) LOG.info("{}", note);
         for (var warning : setup.warnings()) LOG.warn("{}", warning);
-        serve(setup.settings(), setup.joinOptions(), RestoreOptions.NONE, startNs);
+        serve(setup.settings().texts(), setup.joinOptions(), RestoreOptions.NONE, startNs);
     }
 
     private static void serve(
-            StartupConfig settings, JoinOptions joinOptions, RestoreOptions restoreOptions, long startNs)
+            Map<String, String> texts, JoinOptions joinOptions, RestoreOptions restoreOptions, long startNs)
             throws StartupException, InterruptedException {
         for (var feature : LinuxFeature.values()) if (!feature.isEnabled()) feature.reportMissing(LOG::info);
         for (boolean isFirst = true; ; isFirst = false) {
-            try (var node = NodeServer.open(settings.texts(), joinOptions, restoreOptions, new SystemClock())) {
+            try (var node = NodeServer.open(texts, joinOptions, restoreOptions, new SystemClock())) {
                 if (isFirst) System.out.println(bannerText(node, startNs));
                 System.out.flush();
                 if (isFirst)

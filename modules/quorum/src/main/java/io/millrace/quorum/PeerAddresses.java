@@ -6,7 +6,9 @@ import io.millrace.metadata.image.Node;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -23,6 +25,15 @@ public final class PeerAddresses {
     private final int self;
     private final Consumer<String> changeListener;
     private final Map<Integer, HostPort> addresses = new TreeMap<>();
+
+    /// The first address that each node has announced to this process.
+    private final Map<Integer, HostPort> announced = new TreeMap<>();
+
+    /// The addresses in the last image of the controller.
+    private Map<Integer, HostPort> registered = Map.of();
+
+    /// The nodes that have announced their registered address, or have registered another address.
+    private final Set<Integer> current = new TreeSet<>();
 
     /// @param self           this node
     /// @param stored         the text that was stored last; empty at the first start
@@ -52,15 +63,27 @@ public final class PeerAddresses {
         return addresses.keySet().stream().filter(node -> node != self).toList();
     }
 
+    /// All known addresses, also that of this node.
+    public synchronized List<HostPort> all() {
+        return List.copyOf(addresses.values());
+    }
+
     /// A node has announced its address.
     public void update(int node, HostPort address) {
         if (node < 0 || node == self || address.port() == 0) return;
-        merge(Map.of(node, address));
+        announce(node, address);
     }
 
     /// Stores the address of this node, where commands on its machine find it even while there is no quorum.
     public void updateOwn(HostPort address) {
-        merge(Map.of(self, address));
+        announce(self, address);
+    }
+
+    private void announce(int node, HostPort address) {
+        apply(() -> {
+            announced.putIfAbsent(node, address);
+            addresses.put(node, address);
+        });
     }
 
     /// Adds the nodes of a possibly outdated image, unless they are known already.
@@ -81,10 +104,19 @@ public final class PeerAddresses {
     /// Takes over the addresses from the controller's image, and forgets the nodes that were removed from the
     /// cluster. Others that are not in the image may register later: in a new cluster even the controller, and
     /// without its address this node could not fetch any later image.
+    ///
+    /// After all nodes have moved, the image has their old addresses until they register. They can only do so if the
+    /// addresses from their handshakes stay.
     void updateFrom(ClusterImage image) {
         apply(() -> {
             addresses.keySet().removeAll(image.properties().removedNodes());
-            addresses.putAll(addressesIn(image));
+            var previous = registered;
+            registered = addressesIn(image);
+            registered.forEach((node, address) -> {
+                if (address.equals(announced.get(node)) || !address.equals(previous.getOrDefault(node, address)))
+                    current.add(node);
+                if (current.contains(node) || !announced.containsKey(node)) addresses.put(node, address);
+            });
         });
     }
 

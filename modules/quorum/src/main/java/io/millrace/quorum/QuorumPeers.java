@@ -118,7 +118,7 @@ public final class QuorumPeers {
     /// Registers the request handlers, opens this node's Raft log if it has one, and starts fetching metadata.
     /// Must not be called on an event loop.
     void open() throws IOException {
-        requestHandler.registerHandlers(context.peerServer());
+        requestHandler.registerHandlers(context.peerServer(), context.peerAddresses());
         localVoter.registerHandlers();
         localVoter.open();
         quorumLoop.execute(metadataFetcher::fetch);

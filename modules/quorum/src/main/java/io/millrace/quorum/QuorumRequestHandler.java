@@ -59,7 +59,7 @@ final class QuorumRequestHandler {
         this.fullImages = new FullImages(quorum::image, this::leaderOfImage, quorum.newWorker());
     }
 
-    void registerHandlers(PeerServer server) {
+    void registerHandlers(PeerServer server, PeerAddresses addresses) {
         server.registerHandler(PeerApi.CONTROLLER_COMMAND, (caller, body) -> {
             var command = ControllerCommandCodec.decode(copy(body));
             boolean isMember = caller.nodeId() >= 0;
@@ -81,7 +81,9 @@ final class QuorumRequestHandler {
                         caller, () -> Promise.completed(encodeBoolean(peers.mayRetireVoter(caller.nodeId())))));
         server.registerHandler(
                 PeerApi.DESCRIBE_QUORUM,
-                (caller, _) -> callOnQuorumLoop(caller, () -> Promise.completed(view().encode())));
+                (caller, _) -> callOnQuorumLoop(
+                        caller,
+                        () -> Promise.completed(view().encode(caller.nodeId() < 0 ? addresses.all() : List.of()))));
         server.registerHandler(PeerApi.BALANCE_PLAN, (caller, body) -> {
             var request = PlanRequest.decode(body);
             return callOnQuorumLoop(caller, () -> peers.onBalancePlanRequest(request));

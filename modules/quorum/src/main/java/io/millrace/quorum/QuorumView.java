@@ -1,8 +1,11 @@
 package io.millrace.quorum;
 
+import io.millrace.config.HostPort;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The state of the metadata quorum, as the controller sees it.
 ///
@@ -34,6 +37,28 @@ public record QuorumView(int leader, long term, long committedIndex, List<Member
         write(voters, out);
         write(observers, out);
         return out.flip();
+    }
+
+    /// For a process that looks for the cluster. The addresses follow the view, where older releases ignore them.
+    ByteBuffer encode(List<HostPort> addresses) {
+        var view = encode();
+        var lines = StandardCharsets.UTF_8.encode(
+                addresses.stream().map(HostPort::toString).collect(Collectors.joining("\n")));
+        return ByteBuffer.allocate(view.remaining() + lines.remaining())
+                .put(view)
+                .put(lines)
+                .flip();
+    }
+
+    /// The addresses of nodes that follow an encoded view; empty if an older release has sent it.
+    public static List<HostPort> decodeAddresses(ByteBuffer in) {
+        var _ = decode(in);
+        return StandardCharsets.UTF_8
+                .decode(in)
+                .toString()
+                .lines()
+                .map(HostPort::parse)
+                .toList();
     }
 
     static QuorumView decode(ByteBuffer in) {

@@ -77,6 +77,18 @@ class PeerAddressesTest {
         assertEquals(Optional.of(new HostPort("10.0.0.1", 9093)), known.addressOf(1));
     }
 
+    @Test
+    void anAnnouncedAddressOutlastsAnOlderRegistration() {
+        var known = new PeerAddresses(1, "", _ -> {});
+        var moved = new HostPort("10.0.1.2", 9093);
+        var registered = new HostPort("10.0.0.3", 9093);
+        known.update(2, moved);
+        known.update(3, registered);
+        known.update(3, new HostPort("copy", 9093));
+        known.updateFrom(ClusterImage.EMPTY.after(List.of(registered(2), registered(3)), 1));
+        assertEquals(List.of(moved, registered), known.all());
+    }
+
     private static NodeRegistered registered(int id) {
         var endpoint = new Endpoint(PeerAddresses.LISTENER, "10.0.0." + id, 9093, "PLAINTEXT");
         return new NodeRegistered(new Node(id, Uuid.ONE_UUID, Uuid.ONE_UUID, "", List.of(endpoint), NodeState.ACTIVE));

@@ -331,6 +331,8 @@ final class RpcConnection implements DialHandler {
     }
 
     private void refuse(String why) {
+        // the host name may have moved to another address
+        factory.hostResolver().evict(address);
         factory.refusalLog()
                 .logOncePerPeriod(
                         address.toString(), "no connection to " + address + " for " + purpose + ": " + why, loop);

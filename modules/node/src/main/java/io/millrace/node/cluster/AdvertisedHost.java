@@ -7,7 +7,9 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +26,15 @@ public final class AdvertisedHost {
 
     /// @param nodeId this node
     /// @param peers  the last known addresses of all nodes, also of this one
-    static String determine(int nodeId, PeerAddresses peers) {
+    /// @param seeds  where other nodes may be now, if there is no route to their last addresses
+    static String determine(int nodeId, PeerAddresses peers, List<HostPort> seeds) {
         var hostName = hostName();
         boolean hasUsedHostName = peers.addressOf(nodeId)
                 .filter(address -> address.host().equals(hostName))
                 .isPresent();
         if (hasUsedHostName) return hostName;
-        return peers.others().stream()
-                .flatMap(other -> peers.addressOf(other).stream())
+        var known = peers.others().stream().flatMap(other -> peers.addressOf(other).stream());
+        return Stream.concat(known, seeds.stream())
                 .flatMap(other -> localAddressTowards(other).stream())
                 .findFirst()
                 .orElse(hostName);

@@ -11,22 +11,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stops the only node of a new cluster when it turns out that another cluster has this address.
+/// Stops a node of a new cluster when it turns out that another cluster has this address.
 ///
-/// [ExistingClusterCheck] finds that out before the new cluster begins, if the other nodes are running. After a
+/// [ClusterSearch] finds that out before the new cluster begins, if the other nodes are running. After a
 /// power failure they may start later than a node that has lost its disk. Until then clients may have written
 /// records to the new cluster, which stay in the data directory.
 ///
 /// In both cases a file in the data directory prevents the next start, until somebody has decided which cluster to
 /// keep. Otherwise a supervisor would restart the node until the others happen to be down.
 ///
-/// The other node is not authenticated. So only a single node stops, whose cluster is new or unused.
-/// Thread-safe.
+/// A node that connects is not authenticated, so it stops only a single node whose cluster is new or unused. Once
+/// [PeerWatch] has authenticated it, [Probation] decides. Thread-safe.
 public final class ClusterConflict implements PeerAuthenticationListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterConflict.class);
@@ -36,6 +39,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     /// For how long a cluster counts as new. All machines have started again by then.
     private static final Duration NEW_CLUSTER_PERIOD = Duration.ofMinutes(10);
     private final Path dataDir;
+    private final String clusterId;
     private final PeerAddresses peerAddresses;
     private final boolean isNewCluster;
     private final Clock clock;
@@ -48,9 +52,13 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     /// Set by the main thread, and read on the event loops.
     private volatile boolean isAwaitingSecondNode;
 
+    /// The address of the last node of another cluster that has connected. Set on the event loops for [PeerWatch].
+    private final AtomicReference<@Nullable HostPort> visitor = new AtomicReference<>();
+
     /// @param isNewCluster whether this process has begun the cluster
-    ClusterConflict(Path dataDir, PeerAddresses peerAddresses, boolean isNewCluster, Clock clock) {
+    ClusterConflict(Path dataDir, String clusterId, PeerAddresses peerAddresses, boolean isNewCluster, Clock clock) {
         this.dataDir = dataDir;
+        this.clusterId = clusterId;
         this.peerAddresses = peerAddresses;
         this.isNewCluster = isNewCluster;
         this.clock = clock;
@@ -59,8 +67,14 @@ public final class ClusterConflict implements PeerAuthenticationListener {
 
     /// Refuses to start if an earlier process has found a conflict.
     static void refuseIfUnresolved(Path dataDir) throws StartupException, IOException {
+        var reason = read(dataDir);
+        if (reason.isPresent()) throw StartupException.of(reason.get());
+    }
+
+    /// The reason of a conflict that is not resolved.
+    static Optional<String> read(Path dataDir) throws IOException {
         var file = file(dataDir);
-        if (Files.exists(file)) throw StartupException.of(Files.readString(file).strip());
+        return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
     }
 
     /// This node has joined the other cluster.
@@ -92,6 +106,22 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     public void onOtherCluster(PeerIdentity node) {
         if (isAwaitingSecondNode || isNewAndAlone()) stop(node);
         else otherClusterListener.run();
+        if (Probation.includes(clusterId, clock.wallMs())) visitor.set(node.clusterAddress());
+    }
+
+    /// An address at which there may be a cluster to which this cluster gives way.
+    Optional<HostPort> takeVisitor() {
+        return Optional.ofNullable(visitor.getAndSet(null));
+    }
+
+    /// A node of another cluster has proved that it has the key of this cluster.
+    void onAuthenticatedCluster(PeerAnswer.Member other) {
+        if (Probation.givesWay(clusterId, peerAddresses.others().size() + 1, other, clock.wallMs())) stop(other.node());
+    }
+
+    /// Whether this node must stop.
+    public boolean isDetected() {
+        return detected.isDone();
     }
 
     /// Sets what to run when a node of another cluster connects, and this node does not stop.
@@ -130,6 +160,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     private static boolean isUnused(ClusterImage image) {
         return image.nodes().size() < 2
                 && image.properties().removedNodes().isEmpty()
+                && !image.remoteLogs().isRestoring()
                 && image.topics().isEmpty();
     }
 
@@ -148,10 +179,11 @@ public final class ClusterConflict implements PeerAuthenticationListener {
         var reason = """
                 this node has begun a new cluster at an address of one that still exists: %s
                   if the data of the missing node is in another directory: start it with --data DIR
+                  if the data is on a disk that is not mounted: mount it, and start again
                   to replace the lost node of that cluster: move %s away, and start with --join %s --token TOKEN
                   (`millrace cluster invite` prints the token, on the machine of node %d)
                   in a container: start with an empty volume, while another node of the StatefulSet or of KAFKA_CONTROLLER_QUORUM_VOTERS runs
-                  to keep the new cluster, and what clients have written to it: delete %s, and choose another port with --listen""".formatted(describe(other), dataDir, other.clusterAddress(), other.nodeId(), file(dataDir));
+                  to keep the new cluster, and what clients have written to it: delete %s, and stop that node or choose another port with --listen""".formatted(describe(other), dataDir, other.clusterAddress(), other.nodeId(), file(dataDir));
         store(dataDir, reason);
         detected.complete(reason);
     }

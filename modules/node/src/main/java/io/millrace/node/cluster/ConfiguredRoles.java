@@ -2,11 +2,17 @@ package io.millrace.node.cluster;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
+import io.millrace.metadata.controller.ConfigCommand;
+import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.RoleRules;
+import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Node;
 import io.millrace.model.NodeRoles;
+import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,10 +22,15 @@ import java.util.Optional;
 ///
 /// @param names     the items of `process.roles`
 /// @param mayChange `process.roles.change`
-record ConfiguredRoles(List<String> names, boolean mayChange) {
+/// @param keepsVoters whether `process.roles.change` is set, and false
+record ConfiguredRoles(List<String> names, boolean mayChange, boolean keepsVoters) {
 
     static ConfiguredRoles of(ConfigValues values) {
-        return new ConfiguredRoles(values.get(ServerSettings.PROCESS_ROLES), values.get(ServerSettings.CHANGE_ROLES));
+        boolean mayChange = values.get(ServerSettings.CHANGE_ROLES);
+        return new ConfiguredRoles(
+                values.get(ServerSettings.PROCESS_ROLES),
+                mayChange,
+                !mayChange && values.isSet(ServerSettings.CHANGE_ROLES.name()));
     }
 
     /// Whether [#addTo] can tell the feature level from `image`, or does not need it.
@@ -35,9 +46,27 @@ record ConfiguredRoles(List<String> names, boolean mayChange) {
         return applies ? NodeRoles.of(names).map(command::withRoles).orElse(command) : command;
     }
 
+    /// The command that drains a new dedicated controller while brokers have all votes. It then gets no vote, so the
+    /// cluster goes on if it is taken away again. A node is new until it has reported its heap.
+    Optional<ControllerCommand> standBy(ClusterImage image, int node) {
+        var voterRoles = image.properties().voters().stream()
+                .flatMap(id -> image.node(id).stream())
+                .map(Node::roles)
+                .distinct()
+                .toList();
+        var drain = new ConfigCommand.ConfigEdit(
+                ServerSettings.REPLICAS_MOVE_TO.name(), ConfigCommand.Op.SET, EmptyNode.ANY_NODE);
+        return image.node(node)
+                .filter(self -> self.roles() == NodeRoles.CONTROLLER && self.heapBytes() == 0)
+                .filter(_ -> keepsVoters && voterRoles.equals(List.of(NodeRoles.COMBINED)))
+                .map(_ -> new ConfigCommand.AlterConfigs(
+                        List.of(new ConfigCommand.ConfigEdits(ConfigResource.broker(node), List.of(drain))), false));
+    }
+
     private boolean isBrokerWithoutControllers(ClusterImage image) {
         return NodeRoles.of(names).equals(Optional.of(NodeRoles.BROKER))
-                && image.nodes().stream().allMatch(node -> node.roles().isBroker());
+                && image.nodes().stream()
+                        .allMatch(node -> node.roles().isBroker() || !VoterSelection.isCandidate(image, node.id()));
     }
 
     /// Why the registered node has other roles than these, and how to change them; empty if it has these roles.

@@ -18,11 +18,15 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The identity of this node and the key of its cluster, with which it authenticates to other nodes.
 ///
 /// @param origin how this process got them
 public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Origin origin) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);
 
     /// How a process got its credentials.
     sealed interface Origin {
@@ -65,7 +69,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
                         "the node in %s has not finished joining its cluster: repeat --join".formatted(dir));
             var key =
                     joinOptions.key().or(() -> keyFile.map(ClusterKeyFile::key)).orElseGet(NodeCredentials::newKey);
-            var created = ofNewCluster(config, key, clock);
+            var created = ofNewCluster(config, key, joinOptions.isConfirmed(), clock);
             JoinOptionsCheck.onNewCluster(dir, joinOptions);
             return created;
         } catch (IOException e) {
@@ -77,7 +81,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
             NodeConfig config, JoinOptions joinOptions, NodeIdentity identity, Optional<ClusterKeyFile> keyFile)
             throws StartupException, IOException {
         var dir = config.dataDir();
-        if (config.hasNodeId() && identity.nodeId() != config.nodeId())
+        if (config.hasNodeId() && !joinOptions.peers().hasOthers() && identity.nodeId() != config.nodeId())
             throw StartupException.of(
                     "the data in %s belongs to node %d, not to node %d: set node.id=%2$d or choose another --data"
                             .formatted(dir, identity.nodeId(), config.nodeId()));
@@ -105,6 +109,13 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
     }
 
     private void checkJoinAddress(Path dir, JoinOptions joinOptions, Clock clock) throws StartupException, IOException {
+        if (joinOptions.peers().hasOthers() && isAlone(dir))
+            LOG.warn(
+                    "the settings name the nodes at {}, but {} has cluster {}, which no other node has joined."
+                            + " Nodes that have data of their own are separate clusters; see docs/cluster.md",
+                    joinOptions.peers().others(),
+                    dir,
+                    identity.clusterId());
         var address = joinOptions.memberAddress();
         if (address.isPresent() && isAlone(dir))
             JoinOptionsCheck.refuseOtherCluster(
@@ -147,17 +158,11 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
         return new NodeCredentials(identity, keyFile, new Origin.Stored());
     }
 
-    private static NodeCredentials ofNewCluster(NodeConfig config, ClusterKey key, Clock clock)
-            throws StartupException, InterruptedException, IOException {
-        var identity = new NodeIdentity(Uuid.randomUuid().toString(), config.nodeId());
-        var address = config.clusterListener();
-        ExistingClusterCheck.run(
-                config.dataDir(),
-                new PeerIdentity(identity.nodeId(), identity.clusterId(), address),
-                address,
-                key,
-                ExistingClusterCheck.WAIT,
-                clock);
+    private static NodeCredentials ofNewCluster(NodeConfig config, ClusterKey key, boolean isConfirmed, Clock clock)
+            throws IOException {
+        var random = Uuid.randomUuid();
+        var identity = new NodeIdentity(
+                isConfirmed ? random.toString() : Probation.clusterId(random, clock.wallMs()), config.nodeId());
         var keyFile = new ClusterKeyFile(key, true, identity.nodeId());
         keyFile.write(config.dataDir());
         return new NodeCredentials(identity, keyFile, new Origin.NewCluster());
@@ -165,10 +170,11 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
 
     private static NodeCredentials ofJoiningNode(NodeConfig config, JoinOptions joinOptions, Clock clock)
             throws StartupException, InterruptedException, IOException {
-        if (config.hasNodeId())
+        if (config.hasNodeId() && !joinOptions.peers().hasOthers())
             throw StartupException.usage("the cluster assigns the id of a new node: omit node.id, or --join");
         var key = joinOptions.key().orElseThrow();
         var joined = ClusterJoin.join(joinOptions.memberAddress().orElseThrow(), key, clock);
+        if (config.hasNodeId()) LOG.info("node.id has no effect: the cluster numbers its nodes as they join");
         var keyFile = new ClusterKeyFile(key, false, joined.identity().nodeId());
         Generation.of(joined.member()).write(new LocalDisk(), config.dataDir());
         keyFile.write(config.dataDir());

@@ -100,6 +100,11 @@ public final class NodeRegistration {
             LOG.info(WAITING);
         }
         quorum.peers().startHeartbeats(node.incarnation(), logDir);
+        var standBy = roles.standBy(quorum.image(), node.id());
+        if (standBy.isPresent()) {
+            registration.submitReport(standBy.get());
+            LOG.warn("the brokers keep their votes; to let this node vote: millrace node drain {} --undo", node.id());
+        }
         loop.execute(registration::reportHeap);
         roles.explainDifference(quorum.image(), node.id()).ifPresent(LOG::warn);
         if (quorum.image().brokers().isEmpty())

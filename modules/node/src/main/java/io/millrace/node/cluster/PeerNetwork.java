@@ -75,6 +75,7 @@ public final class PeerNetwork implements AutoCloseable {
     public static PeerNetwork open(
             NodeConfig config,
             NodeCredentials credentials,
+            JoinOptions options,
             EventLoopGroup loops,
             DeferredFrameHandler partitionHandler,
             Clock clock)
@@ -88,8 +89,9 @@ public final class PeerNetwork implements AutoCloseable {
             if (credentials.origin() instanceof Origin.Joined(var member))
                 peerAddresses.update(member.nodeId(), member.clusterAddress());
             ReachabilityCheck.refuseLoopback(config, identity.nodeId(), peerAddresses);
-            var defaultHost =
-                    config.needsAdvertisedHost() ? AdvertisedHost.determine(identity.nodeId(), peerAddresses) : "";
+            var defaultHost = config.needsAdvertisedHost()
+                    ? AdvertisedHost.determine(identity.nodeId(), peerAddresses, options.seeds())
+                    : "";
             var advertisedAddress = advertisedAddress(config, defaultHost, address.getPort());
             var lastAddress = peerAddresses.addressOf(identity.nodeId());
             if (lastAddress.isPresent() && !peerAddresses.others().isEmpty())
@@ -100,7 +102,7 @@ public final class PeerNetwork implements AutoCloseable {
             var self =
                     new PeerIdentity(identity.nodeId(), qualifiedId, advertisedAddress, ClusterLevel.NEWEST.number());
             boolean isNewCluster = credentials.origin() instanceof Origin.NewCluster;
-            var conflict = new ClusterConflict(dataDir, peerAddresses, isNewCluster, clock);
+            var conflict = new ClusterConflict(dataDir, identity.clusterId(), peerAddresses, isNewCluster, clock);
             var key = credentials.keyFile().key();
             var peerServer = new PeerServer(key, () -> self, partitionHandler, conflict);
             var context = new QuorumContext(
@@ -178,6 +180,18 @@ public final class PeerNetwork implements AutoCloseable {
                 participant, context.peerAddresses(), ClusterJoin.channels(loops, key), loops.control());
         conflict.setOtherClusterListener(watch::onRefusedNode);
         return watch;
+    }
+
+    /// Starts a [PeerWatch]. Closing the result stops it.
+    public AutoCloseable watchPeers(JoinOptions options, Quorum quorum, EventLoopGroup loops, ClusterKey key) {
+        var watch = new PeerWatch(
+                context,
+                options.seeds(),
+                conflict,
+                ClusterJoin.channels(loops, key),
+                loops.control(),
+                () -> quorum.peers().hadQuorumContactWithin(Quorum.MIN_SESSION_TIMEOUT, Long.MAX_VALUE));
+        return Thread.ofVirtual().name("peer-watch").start(watch)::interrupt;
     }
 
     /// Detects that another cluster has the address of this new one.

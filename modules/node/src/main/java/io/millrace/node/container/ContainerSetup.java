@@ -3,7 +3,6 @@ package io.millrace.node.container;
 import io.millrace.config.Listeners;
 import io.millrace.config.StartupConfig;
 import io.millrace.node.cluster.JoinOptions;
-import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import java.util.List;
 import java.util.Optional;
@@ -23,15 +22,15 @@ public record ContainerSetup(StartupConfig settings, JoinOptions joinOptions, Li
         var draft = KafkaVariables.read(container);
         var dataDir = new DataVolumes(container, draft).choose();
         var listeners = new ContainerListeners(container, draft);
-        var discovery = new ClusterDiscovery(container, draft, listeners);
+        var peers = new ContainerPeers(container, draft, listeners);
         JoinOptions joinOptions;
-        if (listeners.staysOnLoopback(dataDir) && !discovery.hasOtherNodes()) {
-            joinOptions = new JoinOptions(Optional.empty(), discovery.key(), false);
+        if (listeners.staysOnLoopback(dataDir) && !peers.hasOtherNodes()) {
+            joinOptions = new JoinOptions(Optional.empty(), peers.key(), false);
             draft.warn("this volume was created without logins, so the node listens on 127.0.0.1 only. To reach it"
                     + " from outside, set MILLRACE_INSECURE=false (TLS and logins) or MILLRACE_INSECURE=true");
         } else {
-            listeners.configure(dataDir, discovery.hasOtherNodes());
-            joinOptions = discovery.configure(DataDirSetup.hasIdentity(dataDir));
+            listeners.configure(dataDir, peers.hasOtherNodes());
+            joinOptions = peers.configure();
         }
         new ImageCertificates(container, draft).configure(listeners.forClients(), dataDir);
         new ImageUsers(container, draft).configure(listeners.forClients());

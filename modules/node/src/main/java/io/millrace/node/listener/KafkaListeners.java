@@ -28,13 +28,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The listeners for Kafka clients. Their addresses are checked and fixed at the beginning of startup; they open
 /// at its end, when the node can respond.
 public final class KafkaListeners {
+
+    /// A check takes about 10 ms.
+    private static final int MAX_WAITING_LOGINS = 500;
 
     /// A listener and its address, in which port 0 is replaced by a free port.
     ///
@@ -273,5 +280,18 @@ public final class KafkaListeners {
                 "cannot listen on %s (%s): is another broker running there? Stop it, or choose another --listen"
                         .formatted(address, e.getMessage()),
                 e);
+    }
+
+    /// Threads for passwords, with half of the cores, so that clients that log in do not delay others. If too many
+    /// wait, further ones have to connect again.
+    public static ExecutorService passwordThreads(int cores) {
+        int threads = Math.max(1, cores / 2);
+        return new ThreadPoolExecutor(
+                threads,
+                threads,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING_LOGINS),
+                Thread.ofPlatform().name("passwords-", 0).factory());
     }
 }

@@ -29,8 +29,12 @@ import java.util.Optional;
 /// client has connected and no node has joined, so the log directories have nothing that the store lacks.
 final class RestoreFiles {
 
+    /// The Helm chart writes this file before the node starts.
+    private static final String CHART_MARKER = "secure-defaults";
+
     /// What a start leaves that has ended before it had metadata begins with one of these.
-    private static final List<String> LEFTOVERS = List.of(".", "lost+found", "cluster.key", "cluster.conflict");
+    private static final List<String> LEFTOVERS =
+            List.of(".", "lost+found", "cluster.key", "cluster.conflict", CHART_MARKER);
 
     private static final String ABANDONED = ".restore.abandoned";
     private static final String PLANNED = "restore.planned";
@@ -91,8 +95,8 @@ final class RestoreFiles {
         disk.deleteTree(target);
         disk.createDirectories(target);
         var names = disk.list(dir).stream()
-                .filter(name ->
-                        !List.of(ABANDONED, PLANNED, ".lock", "lost+found").contains(name))
+                .filter(name -> !List.of(ABANDONED, PLANNED, ".lock", "lost+found", CHART_MARKER)
+                        .contains(name))
                 .sorted(Comparator.comparing(name -> name.startsWith("meta.properties")))
                 .toList();
         for (var name : names) disk.rename(dir.resolve(name), target.resolve(name));

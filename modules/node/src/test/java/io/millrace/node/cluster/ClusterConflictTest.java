@@ -14,8 +14,12 @@ import io.millrace.quorum.PeerAddresses;
 import io.millrace.rpc.PeerIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +36,7 @@ class ClusterConflictTest {
 
     @Test
     void theOnlyNodeOfANewClusterStopsAndDoesNotStartAgain() throws Exception {
-        var conflict = new ClusterConflict(dir, peers, true, clock);
+        var conflict = new ClusterConflict(dir, "new", peers, true, clock);
         conflict.refuseIfDetected();
         ClusterConflict.refuseIfUnresolved(dir);
         conflict.onOtherCluster(OTHER);
@@ -50,7 +54,7 @@ class ClusterConflictTest {
 
     @Test
     void aNodeThatAwaitsASecondNodeStopsAlsoAfterARestart() throws StartupException {
-        var conflict = new ClusterConflict(dir, peers, false, clock);
+        var conflict = new ClusterConflict(dir, "new", peers, false, clock);
         assertTrue(conflict.awaitsSecondNode(ClusterImage.EMPTY));
         conflict.onOtherCluster(OTHER);
         assertThrows(StartupException.class, () -> conflict.awaitsSecondNode(ClusterImage.EMPTY));
@@ -59,14 +63,45 @@ class ClusterConflictTest {
     /// Otherwise anybody who can reach the port could stop a cluster.
     @Test
     void anEstablishedClusterContinues() {
-        assertFalse(new ClusterConflict(dir, peers, false, clock).isNewAndAlone());
-        var old = new ClusterConflict(dir, peers, true, clock);
+        assertFalse(new ClusterConflict(dir, "new", peers, false, clock).isNewAndAlone());
+        var old = new ClusterConflict(dir, "new", peers, true, clock);
         clock.nowNs += Duration.ofMinutes(10).toNanos();
         assertFalse(old.isNewAndAlone());
-        var withSecondNode = new ClusterConflict(dir, peers, true, clock);
+        var withSecondNode = new ClusterConflict(dir, "new", peers, true, clock);
         assertTrue(withSecondNode.isNewAndAlone());
         withSecondNode.onAuthenticated(3, new HostPort("10.0.0.3", 9093));
         assertFalse(withSecondNode.isNewAndAlone());
+    }
+
+    @Test
+    void aPairStopsOnlyAfterTheOlderClusterIsAuthenticated() {
+        var conflict = new ClusterConflict(dir, Probation.clusterId(Uuid.ONE_UUID, 1), peers, false, clock);
+        conflict.onAuthenticated(3, new HostPort("10.0.0.3", 9093));
+        conflict.onOtherCluster(OTHER);
+        assertFalse(conflict.isDetected());
+        assertEquals(Optional.of(OTHER.clusterAddress()), conflict.takeVisitor());
+
+        conflict.onAuthenticatedCluster(new PeerAnswer.Member(OTHER, List.of()));
+        assertThrows(StartupException.class, () -> ClusterConflict.refuseIfUnresolved(dir));
+    }
+
+    @Test
+    void onlyANewAndSmallerClusterGivesWay() {
+        long nowMs = 1_800_000_000_000L;
+        var earlier = Probation.clusterId(Uuid.ONE_UUID, nowMs - 2);
+        var later = Probation.clusterId(Uuid.ONE_UUID, nowMs - 1);
+        var confirmed = Uuid.randomUuid().toString();
+        assertTrue(Probation.givesWay(later, 2, member(earlier, 3), nowMs));
+        assertTrue(Probation.givesWay(later, 3, member(confirmed, 5), nowMs));
+        assertFalse(Probation.givesWay(later, 3, member(earlier, 3), nowMs));
+        assertFalse(Probation.givesWay(earlier, 2, member(later, 3), nowMs));
+        assertFalse(Probation.givesWay(confirmed, 2, member(earlier, 3), nowMs));
+        assertFalse(Probation.givesWay(later, 2, member(earlier, 3), nowMs + Probation.LENGTH.toMillis()));
+    }
+
+    private static PeerAnswer.Member member(String clusterId, int nodes) {
+        var address = OTHER.clusterAddress();
+        return new PeerAnswer.Member(new PeerIdentity(3, clusterId, address), Collections.nCopies(nodes, address));
     }
 
     private static final class ManualClock implements Clock {

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
+import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.model.NodeRoles;
@@ -72,5 +73,18 @@ class ConfiguredRolesTest {
         assertEquals(NodeRoles.BROKER, roles.addTo(NEW, withController).roles());
         assertEquals(
                 NodeRoles.BROKER, roles("broker", true).addTo(NEW, UPGRADED).roles());
+    }
+
+    @Test
+    void aNewControllerStandsByOnRequestWhileBrokersHaveAllVotes() {
+        var controller = new Node(3, ID, ID, "", List.of(), NodeState.FENCED).withRoles(NodeRoles.CONTROLLER);
+        var added = UPGRADED.after(List.of(new NodeRegistered(controller), new VotersChanged(List.of(1))), 2);
+        var roles = roles("controller", false);
+        assertTrue(roles.standBy(added, 3).isPresent());
+        assertTrue(roles("controller", true).standBy(added, 3).isEmpty());
+        assertTrue(
+                ConfiguredRoles.of(ConfigValues.of(Map.of())).standBy(added, 3).isEmpty());
+        assertTrue(roles.standBy(added.after(List.of(new VotersChanged(List.of(3))), 3), 3)
+                .isEmpty());
     }
 }

@@ -124,7 +124,8 @@ class FormerVoterTest {
         var config = NodeConfig.of(Map.of("log.dirs", dataDir(id).toString(), "cluster.listen", "127.0.0.1:0"));
         var credentials =
                 new NodeCredentials(new NodeIdentity(CLUSTER, id), new ClusterKeyFile(key, id == 1, id), origin);
-        var network = resources.push(PeerNetwork.open(config, credentials, loops, new DeferredFrameHandler(), clock));
+        var network = resources.push(
+                PeerNetwork.open(config, credentials, JoinOptions.NONE, loops, new DeferredFrameHandler(), clock));
         var schema = new KafkaConfigSchema(config.values());
         return new Started(network, resources.push(network.joinQuorum(schema, loops.control(), clock, TIMEOUT)));
     }

@@ -64,6 +64,7 @@ class PeerNetworkTest {
         var key = ClusterKey.random(new SecureRandom());
         var credentials =
                 new NodeCredentials(new NodeIdentity("one", 1), new ClusterKeyFile(key, true, 1), new Origin.Stored());
-        return PeerNetwork.open(NodeConfig.of(texts), credentials, loops, new DeferredFrameHandler(), clock);
+        return PeerNetwork.open(
+                NodeConfig.of(texts), credentials, JoinOptions.NONE, loops, new DeferredFrameHandler(), clock);
     }
 }

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.config.HostPort;
 import io.millrace.node.startup.StartupException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ClusterDiscoveryTest {
+class ContainerPeersTest {
 
     private static final String TOKEN = "MILLRACE_TOKEN=" + "7".repeat(64);
     private static final String ZOOKEEPER = "KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181";
@@ -28,7 +26,7 @@ class ClusterDiscoveryTest {
 
     private final FakeContainer container;
 
-    ClusterDiscoveryTest(@TempDir Path root) throws IOException {
+    ContainerPeersTest(@TempDir Path root) throws IOException {
         container = FakeContainer.in(root);
     }
 
@@ -37,18 +35,6 @@ class ClusterDiscoveryTest {
         assertEquals(Optional.empty(), member(VOTERS, TOKEN, "KAFKA_NODE_ID=4"));
         for (var id : List.of("KAFKA_NODE_ID=5", "KAFKA_BROKER_ID=9"))
             assertEquals(Optional.of(new HostPort("127.0.0.1", 0)), member(VOTERS, TOKEN, id));
-    }
-
-    @Test
-    void theFirstVoterJoinsIfTheClusterRunsAlready() throws Exception {
-        try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var address = new HostPort(other.getInetAddress().getHostAddress(), other.getLocalPort());
-            assertEquals(Optional.of(address), member(VOTERS + ",6@" + address, TOKEN, "KAFKA_NODE_ID=4"));
-
-            // an interrupted join leaves only the key
-            container.write("var/lib/millrace/cluster.key", "");
-            assertEquals(Optional.of(address), member(VOTERS + ",6@" + address, TOKEN, "KAFKA_NODE_ID=4"));
-        }
     }
 
     @Test
@@ -102,7 +88,9 @@ class ClusterDiscoveryTest {
                 container.settings("KAFKA_LISTENERS=PLAINTEXT://:9093").get("cluster.listen"));
     }
 
+    /// The first listed node, unless it is this node.
     private Optional<HostPort> member(String... variables) throws StartupException {
-        return container.setup(variables).joinOptions().memberAddress();
+        var peers = container.setup(variables).joinOptions().peers();
+        return Optional.of(peers.addresses().getFirst()).filter(peers.others()::contains);
     }
 }

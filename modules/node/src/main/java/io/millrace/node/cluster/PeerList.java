@@ -1,0 +1,89 @@
+package io.millrace.node.cluster;
+
+import io.millrace.config.HostPort;
+import io.millrace.config.PeerSettings;
+import io.millrace.config.ServerSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes that Kafka's settings name as controllers. A node looks for its cluster at their addresses.
+///
+/// @param addresses in the order of the setting
+/// @param self      the address of this node; null if it is not listed
+public record PeerList(List<HostPort> addresses, @Nullable HostPort self) {
+
+    public static final PeerList NONE = new PeerList(List.of(), null);
+
+    /// Why a list with other nodes is not enough.
+    public static final String NEEDS_TOKEN = "the nodes of a cluster need a shared secret: set MILLRACE_TOKEN on all of"
+            + " them, to the output of `openssl rand -hex 32`, or to the token of a node that runs already"
+            + " (`millrace cluster invite`)";
+
+    /// Reads the list, and finds this node in it: by its id, by its address, or as a host name of this machine.
+    ///
+    /// @param settings the text of a setting by its name; empty if it is not set
+    /// @param own      the addresses that other settings give this node for its peers
+    /// @throws IllegalArgumentException when an item is neither `ID@HOST:PORT` nor `HOST:PORT`
+    public static PeerList parse(UnaryOperator<String> settings, List<HostPort> own) {
+        var id = settings.apply(ServerSettings.NODE_ID.name());
+        if (id.isEmpty()) id = settings.apply(ServerSettings.BROKER_ID.name());
+        var addresses = new LinkedHashSet<HostPort>();
+        var withoutId = new ArrayList<HostPort>();
+        HostPort self = null;
+        for (var item : settings.apply(setting(settings)).split(",", -1)) {
+            if (item.isBlank()) continue;
+            int at = item.indexOf('@');
+            var address = parseAddress(item.substring(at + 1));
+            addresses.add(address);
+            if (at < 0 || id.isEmpty()) withoutId.add(address);
+            else if (item.substring(0, at).strip().equals(id)) self = address;
+        }
+        if (self == null)
+            self = withoutId.stream().filter(own::contains).findFirst().orElse(null);
+        if (self == null && !settings.apply(ServerSettings.PROCESS_ROLES.name()).equals("broker"))
+            self = withoutId.stream()
+                    .filter(address -> isLocal(address, own))
+                    .findFirst()
+                    .orElse(null);
+        return new PeerList(List.copyOf(addresses), self);
+    }
+
+    /// The name of the setting that has the list.
+    public static String setting(UnaryOperator<String> settings) {
+        var voters = PeerSettings.VOTERS.name();
+        return settings.apply(voters).isEmpty() ? PeerSettings.BOOTSTRAP_SERVERS.name() : voters;
+    }
+
+    /// The addresses of all other nodes.
+    public List<HostPort> others() {
+        return addresses.stream().filter(address -> !address.equals(self)).toList();
+    }
+
+    /// Whether the list names another node.
+    public boolean hasOthers() {
+        return !others().isEmpty();
+    }
+
+    private static HostPort parseAddress(String text) {
+        try {
+            return HostPort.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'%s' %s".formatted(text, e.getMessage()), e);
+        }
+    }
+
+    private static boolean isLocal(HostPort address, List<HostPort> own) {
+        if (!own.isEmpty() && own.stream().noneMatch(each -> each.port() == address.port())) return false;
+        try {
+            return NetworkInterface.getByInetAddress(InetAddress.getByName(address.host())) != null;
+        } catch (IOException _) {
+            return false; // the name of a container resolves only while it runs
+        }
+    }
+}
