@@ -36,6 +36,8 @@ metadata:
 data:
   millrace.properties: |
     # Your settings; docs/configuration.md lists them.
+  cluster.env: |
+    PEERS=millrace-0.millrace-nodes.$NAMESPACE.svc:9093,millrace-1.millrace-nodes.$NAMESPACE.svc:9093,millrace-2.millrace-nodes.$NAMESPACE.svc:9093
   defaults.properties: |
     log.dirs=/var/lib/millrace/data
     listener.security.protocol.map=SASL_SSL:SASL_SSL,EXTERNAL:SASL_SSL,PLAINTEXT:PLAINTEXT
@@ -92,9 +94,11 @@ data:
     END
     }
   start.sh: |
-    # Starts the node of a pod, in the directory of its volume. The StatefulSet sets the upper-case variables.
+    # Starts the node of a pod, in the directory of its volume. The StatefulSet and cluster.env set the upper-case
+    # variables. The node itself decides whether it begins, joins or restores a cluster.
     trap 'exit 143' TERM
     . /etc/millrace/login.sh
+    . /etc/millrace/cluster.env
 
     legacy_settings=/etc/millrace-legacy/millrace.properties
     listeners=SASL_SSL://:9092
@@ -114,15 +118,15 @@ data:
       rm -rf removed-data
     }
 
-    # Clients of a cluster from the manifest of release 0.3 have no ACLs, and use plain HTTP. The old nodes of such a
-    # cluster have data without the marker file, and its new nodes find the old ConfigMap.
-    choose_security_defaults() {
+    # ACLs and HTTPS are on, unless the ConfigMap of release 0.3 is there and the volume has not run without it.
+    # After a rollback, earlier charts need the marker file to keep them on.
+    set_security_defaults() {
       if [ ! -e data/meta.properties ] && [ ! -e $legacy_settings ]; then
         mkdir -p -m 700 data
         touch data/secure-defaults
         sync data/secure-defaults data .
       fi
-      if [ -e data/secure-defaults ]; then
+      if [ ! -e $legacy_settings ] || [ -e data/secure-defaults ]; then
         : "${ACLS:=enforced}" "${HTTPS:=enabled}"
       elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
         echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \
@@ -189,41 +193,24 @@ data:
       setting advertised.listeners "$advertised"
     }
 
-    # A node without data joins any node that responds. If none does for some seconds, the first pod begins the cluster.
-    find_cluster() {
-      join=
-      tries=0
-      while [ ! -e data/meta.properties ]; do
-        for ordinal in 0 1 2 3 4 5 6; do
-          for set in $STATEFUL_SETS; do
-            other=$set-$ordinal.$set-nodes.$NAMESPACE.svc
-            if [ "$set-$ordinal" != "$POD" ] && timeout 3 nc -w 2 "$other" 9093 </dev/null >/dev/null 2>&1; then
-              join=$other:9093
-              return
-            fi
-          done
-        done
-        tries=$((tries + 1))
-        if [ "$POD" = "${STATEFUL_SETS%% *}-0" ] && [ "$tries" -gt 5 ]; then return; fi
-        sleep 1
-      done
-    }
-
     write_secret /tmp/pod.properties </dev/null
     delete_removed_node
-    choose_security_defaults
+    set_security_defaults
     configure_access
     configure_tls
     configure_location
-    if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change true; fi
-    find_cluster
+    if [ -n "${ROLE:-}" ]; then setting process.roles "$ROLE" && setting process.roles.change "${CHANGE_ROLES:-false}"; fi
+    setting controller.quorum.voters ''
+    setting controller.quorum.bootstrap.servers "$PEERS"
+    setting cluster.advertise "$POD.$NODES:9093"
 
     # A restarted pod has a new IP address, but Java caches the old address for 30 seconds by default.
     export MILLRACE_JVM_OPTS="-Dsun.net.inetaddr.ttl=2 ${MILLRACE_JVM_OPTS:-}"
 
     set -- --config /etc/millrace/defaults.properties
     if [ -e $legacy_settings ]; then set -- "$@" --config $legacy_settings; fi
-    if [ -n "$join" ]; then set -- "$@" --join "$join"; fi
+    if [ -n "${RESTORE_FROM:-}" ]; then set -- "$@" --restore-from "$RESTORE_FROM"; fi
+    if [ -n "${RESTORE_AT:-}" ]; then set -- "$@" --at "$RESTORE_AT"; fi
     exec millrace start "$@" --config /etc/millrace/millrace.properties --config /tmp/pod.properties
 
 ---
@@ -323,7 +310,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: e56173b26602eca359ca04ff071fe615c419abe3394fdcc0c9f6dbd0243e887f
+        checksum/settings: bdb3923e73f09cbc7f65565ffa3071e7dffa5d9063bc318486f51b4f498cb676
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.

@@ -23,6 +23,8 @@ brokers:
 # Controller-only nodes: 0, 1, 3 or 5.
 controllers:
   replicas: 0
+  # Takes the votes from brokers that have run without controllers. A rollback cannot undo this.
+  exclusive: false
   storage: {size: 10Gi, className: ""}
   resources:
     requests: {cpu: 250m, memory: 2Gi}
@@ -82,6 +84,12 @@ objectStore:
   region: ""
   # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: the role of the service account.
   credentialsSecret: ""
+
+# If no pod has data, begin with a backup in the object store. Without this, the pods refuse a store that has a cluster.
+restore:
+  enabled: false
+  # The last backup until then, such as "2026-12-24T18:00:00Z". Default: the newest backup.
+  at: ""
 
 monitoring:
   # These two need the Prometheus Operator.

@@ -20,11 +20,15 @@ pods, or scaling would restart them.
 - name: MACHINE
   valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
 - {name: NODES, value: {{ $pool.name }}-nodes.$(NAMESPACE).svc}
+{{- /* During a rollback, a container can restart with the start.sh of an earlier chart, which reads this. */}}
 - {name: STATEFUL_SETS, value: {{ join " " $sets }}}
 - name: CERTIFICATE_HOSTS
   value: {{ join "," $hosts }}
 {{- if int $values.controllers.replicas }}
 - {name: ROLE, value: {{ $pool.role }}}
+{{- if or $values.controllers.exclusive ($values.restore).enabled }}
+- {name: CHANGE_ROLES, value: "true"}
+{{- end }}
 {{- end }}
 {{- if ne $values.security.acls "auto" }}
 - {name: ACLS, value: {{ $values.security.acls }}}
@@ -49,5 +53,25 @@ pods, or scaling would restart them.
 - {name: EXTERNAL_HOST, value: $(POD).{{ . }}}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
+The variables of files/start.sh that matter only to pods without data. They are in the ConfigMap, so a change restarts
+no pod, and reaches a pod that fails to start. The peers are the first seven pods of each StatefulSet, but no more
+controllers than brokers: new controllers must not be an empty majority while the brokers restart.
+*/}}
+{{- define "millrace.clusterEnv" -}}
+{{- $peers := list }}
+{{- range $pool := include "millrace.pools" . | fromJsonArray }}
+{{- range until (int (max 1 (min 7 $pool.replicas $.Values.brokers.replicas))) }}
+{{- $peers = append $peers (printf "%[1]s-%[2]d.%[1]s-nodes.$NAMESPACE.svc:9093" $pool.name .) }}
+{{- end }}
+{{- end -}}
+PEERS={{ join "," $peers }}
+{{- if (.Values.restore).enabled }}
+{{- $url := .Values.objectStore.url | default (get .Values.settings "object.store.url") }}
+RESTORE_FROM={{ required "restore.enabled needs objectStore.url" $url | replace "'" "'\\''" | squote }}
+RESTORE_AT={{ .Values.restore.at | default "" | squote }}
 {{- end }}
 {{- end }}

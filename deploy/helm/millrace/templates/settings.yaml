@@ -15,4 +15,6 @@ data:
     {{- with .Values.settings }}
     {{- include "millrace.properties" . | trim | nindent 4 }}
     {{- end }}
+  cluster.env: |
+    {{- include "millrace.clusterEnv" . | nindent 4 }}
   {{- (.Files.Glob "files/{defaults.properties,login.sh,start.sh}").AsConfig | nindent 2 }}

@@ -38,7 +38,8 @@ spec:
         {{- include "millrace.labels" $ | nindent 8 }}
       annotations:
         {{- $settings := include (print $.Template.BasePath "/settings.yaml") $ }}
-        {{- /* Scaling must not restart the only node. */}}
+        {{- /* Scaling must restart no node. */}}
+        {{- $settings = replace (include "millrace.clusterEnv" $ | nindent 4) "" $settings }}
         {{- $settings = replace "\n    cluster.await.second.node=false" "" $settings }}
         checksum/settings: {{ print $settings (int $.Values.external.firstNodePort) | sha256sum }}
         {{- with $.Values.podAnnotations }}

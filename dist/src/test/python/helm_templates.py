@@ -3,7 +3,9 @@
 
 import json
 import re
+import tempfile
 import unittest
+from pathlib import Path
 
 import yaml
 
@@ -14,6 +16,21 @@ def render(values):
     """The objects by kind and name."""
     text = run("helm", "template", "events", CHART, "--namespace=shop", "--values=-", text=json.dumps(values))
     return {(item["kind"], item["metadata"]["name"]): item for item in yaml.safe_load_all(text) if item}
+
+
+def start(values, *files):
+    """Runs start.sh with these empty files. Returns the arguments and the settings that the node gets."""
+    objects = render(values)
+    container, = objects["StatefulSet", "events"]["spec"]["template"]["spec"]["containers"]
+    variables = ["%s=%s" % (item["name"], item.get("value", "shop")) for item in container["env"]]
+    texts = {"etc/millrace/" + name: text for name, text in objects["ConfigMap", "events-settings"]["data"].items()}
+    with tempfile.TemporaryDirectory() as root:
+        for name, text in (texts | dict.fromkeys(["tmp/pod.properties", *files], "")).items():
+            Path(root, name).parent.mkdir(parents=True, exist_ok=True)
+            Path(root, name).write_text(re.sub("/(etc|tmp)/", r"./\1/", text).replace("exec millrace", "echo"))
+        arguments = run("env", "-C", root, *variables, "MILLRACE_COMMAND_CONFIG=operator",
+                        "busybox", "sh", "-eu", "etc/millrace/start.sh")
+        return arguments + Path(root, "tmp/pod.properties").read_text()
 
 
 class ChartTest(unittest.TestCase):
@@ -77,10 +94,30 @@ class ChartTest(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, "must end with"):
             login_module(name + "=${env:USERS}")
 
+    def test_only_the_old_config_map_lowers_security(self):
+        old = "etc/millrace-legacy/millrace.properties"
+        for setting in ("allow.everyone.if.no.acl.found=false", "listener.name.http.ssl"):
+            self.assertIn(setting, start({}, "data/meta.properties"))
+            self.assertNotIn(setting, start({}, "data/meta.properties", old))
+
+    def test_the_node_gets_its_peers_and_the_backup(self):
+        given = start({"objectStore": {"url": "s3://b/it's $x"}, "restore": {"enabled": True, "at": "-2h"}})
+        self.assertIn("--restore-from s3://b/it's $x --at -2h", given)
+        self.assertIn("servers=events-0.events-nodes.shop.svc:9093,events-1.", given)
+
+    def test_controllers_are_no_majority_of_the_peers(self):
+        self.assertIn("servers=events-controller-0.events-controller-nodes.shop.svc:9093,events-0.",
+                      start({"controllers": {"replicas": 3}, "brokers": {"replicas": 1}}))
+
+    def test_brokers_give_up_their_votes_only_on_request(self):
+        self.assertIn("process.roles.change=false", start({"controllers": {"replicas": 3}}))
+        self.assertIn("process.roles.change=true", start({"controllers": {"replicas": 3, "exclusive": True}}))
+
     def test_wrong_values_are_refused(self):
         for values, message in [
                 ({"brokers": {"replicsa": 3}}, "replicsa"),
                 ({"controllers": {"replicas": 2}}, "/controllers/replicas"),
+                ({"restore": {"enabled": True}}, "objectStore.url"),
                 ({"security": {"acls": False}}, "enforced"),
                 ({"settings": {"super.users": "User:ann"}}, "security.superUsers"),
                 ({"settings": {"sasl.enabled.mechanisms": "OAUTHBEARER"}}, "add PLAIN"),
