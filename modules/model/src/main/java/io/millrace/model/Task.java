@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,6 +82,11 @@ public final class Task<T> {
         return then(value -> completed(function.apply(value)));
     }
 
+    /// Starts `next` when this task has succeeded, and combines the two values.
+    public <U, V> Task<V> combine(Supplier<Task<U>> next, BiFunction<T, U, V> function) {
+        return then(first -> next.get().map(second -> function.apply(first, second)));
+    }
+
     /// Passes the value of a success to `action`, and on to the next step.
     public Task<T> onSuccess(Consumer<? super T> action) {
         return map(value -> {
@@ -97,6 +103,11 @@ public final class Task<T> {
     /// Starts `fallback` when this task has failed.
     public Task<T> recover(Function<Failure, Task<T>> fallback) {
         return handle(outcome -> outcome instanceof Result.Failed<T>(var failure) ? fallback.apply(failure) : this);
+    }
+
+    /// Succeeds with `value` if the failure is [Failure.Kind#NOT_FOUND].
+    public Task<T> ifNotFound(T value) {
+        return handle(outcome -> outcome.hasFailed(Failure.Kind.NOT_FOUND) ? of(value) : this);
     }
 
     /// Passes a failure to `action`, before any later step runs.

@@ -81,14 +81,9 @@ public final class LinkAdmin {
         if (link.mode() == Link.Mode.ENDED && !link.isPaused())
             return Answers.invalid(
                     "link " + link.name() + " has ended: to copy again, delete it and its topics, and create it anew");
-        return new RestoredSources(cluster, sources)
-                .adopt(
-                        link,
-                        () -> changeMirrors(
-                                link,
-                                request.topics(),
-                                mirrors -> List.of(new LinkCommand.ResumeLink(
-                                        link.id(), MirroredTopic.ids(mirrors), request.repair()))));
+        Function<List<MirroredTopic>, List<LinkCommand>> commands =
+                mirrors -> List.of(new LinkCommand.ResumeLink(link.id(), MirroredTopic.ids(mirrors), request.repair()));
+        return new RestoredSources(cluster, sources).adopt(link, () -> changeMirrors(link, request.topics(), commands));
     }
 
     private Promise<LinkAnswer> promote(Link link, LinkRequest.Promote request) {

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Creates, alters and deletes links.
-final class LinkCreation {
+record LinkCreation(LocalCluster cluster, Sources sources, LinkDuties duties) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkCreation.class);
 
@@ -38,16 +38,6 @@ final class LinkCreation {
 
     /// After so many, a new link is reported although some mirrors are still missing.
     private static final int MAX_POLLS = 60;
-
-    private final LocalCluster cluster;
-    private final Sources sources;
-    private final LinkDuties duties;
-
-    LinkCreation(LocalCluster cluster, Sources sources, LinkDuties duties) {
-        this.cluster = cluster;
-        this.sources = sources;
-        this.duties = duties;
-    }
 
     Promise<LinkAnswer> create(LinkRequest.Create request) {
         var spec = request.spec();

@@ -30,22 +30,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// Answers [LinkQuery]s.
-public final class QueryAnswers {
-
-    private final LocalCluster cluster;
-    private final Shards shards;
-    private final PerShard<ShardMirrors> mirrors;
-    private final LinkDuties duties;
-    private final GroupGate groups;
-
-    public QueryAnswers(
-            LocalCluster cluster, Shards shards, PerShard<ShardMirrors> mirrors, LinkDuties duties, GroupGate groups) {
-        this.cluster = cluster;
-        this.shards = shards;
-        this.mirrors = mirrors;
-        this.duties = duties;
-        this.groups = groups;
-    }
+public record QueryAnswers(
+        LocalCluster cluster, Shards shards, PerShard<ShardMirrors> mirrors, LinkDuties duties, GroupGate groups) {
 
     public Promise<LinkReport> answer(LinkQuery query) {
         return switch (query) {

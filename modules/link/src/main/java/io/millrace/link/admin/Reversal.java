@@ -132,17 +132,11 @@ final class Reversal {
 
     private LinkCommand store(Link link, String clusterId) {
         var sealed = sources.secrets().seal(request.config(), link.id(), cluster.newId());
-        return cluster.image().links().find(link.id()).isPresent()
-                ? new LinkCommand.AlterLink(
-                        link.id(),
-                        withAddress(
-                                link.spec(),
-                                link.spec().topics(),
-                                link.spec().copiesSchemas(),
-                                link.spec().copiesAcls()),
-                        sealed,
-                        new TreeMap<>())
-                : new LinkCommand.CreateLink(link.with(spec(), new Link.Source(clusterId, sealed)));
+        if (cluster.image().links().find(link.id()).isEmpty())
+            return new LinkCommand.CreateLink(link.with(spec(), new Link.Source(clusterId, sealed)));
+        var before = link.spec();
+        var moved = withAddress(before, before.topics(), before.copiesSchemas(), before.copiesAcls());
+        return new LinkCommand.AlterLink(link.id(), moved, sealed, new TreeMap<>());
     }
 
     /// New topics follow as they did in the other direction, if all is reversed and the names are the same. ACLs

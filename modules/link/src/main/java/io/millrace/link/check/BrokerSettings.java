@@ -4,17 +4,15 @@ import io.millrace.config.ConfigSource;
 import io.millrace.link.cluster.Brokers;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.link.connection.Call;
 import io.millrace.link.connection.SourceText;
+import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -42,22 +40,19 @@ final class BrokerSettings {
 
     /// Only what the operators of the source have set counts.
     static Task<List<Difference>> compare(LocalCluster cluster, SourceCluster source) {
-        return ofThisNode(cluster)
-                .then(own -> describe(source, source.nodes().getFirst())
-                        .map(theirs -> theirs.stream()
-                                .filter(entry -> COMPARED.contains(entry.name())
-                                        && entry.configSource() != ConfigSource.DEFAULT.id()
-                                        && !entry.value().equals(own.get(entry.name())))
-                                .map(entry -> new Difference(
-                                        Difference.Kind.SETTING,
-                                        entry.name(),
-                                        "the brokers of the source have %s=%s, and this cluster has %s"
-                                                .formatted(
-                                                        entry.name(),
-                                                        SourceText.excerpt(entry.value()),
-                                                        own.getOrDefault(entry.name(), "no such value")),
-                                        "set it here too, if clients or new topics depend on it"))
-                                .toList()));
+        return ofThisNode(cluster).combine(() -> describe(source, source.nodes().getFirst()), (own, theirs) -> {
+            var differences = new ArrayList<Difference>();
+            for (var entry : theirs) {
+                var name = entry.name();
+                if (!COMPARED.contains(name) || entry.configSource() == ConfigSource.DEFAULT.id()) continue;
+                if (entry.value().equals(own.get(name))) continue;
+                var reason = "the brokers of the source have %s=%s, and this cluster has %s"
+                        .formatted(name, SourceText.excerpt(entry.value()), own.getOrDefault(name, "no such value"));
+                var remedy = "set it here too, if clients or new topics depend on it";
+                differences.add(new Difference(Difference.Kind.SETTING, name, reason, remedy));
+            }
+            return differences;
+        });
     }
 
     static Task<Map<String, String>> ofThisNode(LocalCluster cluster) {
@@ -69,24 +64,18 @@ final class BrokerSettings {
 
     /// The settings that have a value.
     private static Task<List<DescribeConfigsResourceResult>> describe(Brokers brokers, int node) {
-        var request = new DescribeConfigsRequestData()
-                .setResources(List.of(new DescribeConfigsResource()
-                        .setResourceType((byte) ConfigResource.Kind.BROKER.code())
-                        .setResourceName(Integer.toString(node))
-                        .setConfigurationKeys(null)));
-        return brokers.send(node, Call.of(request, 1, 4, DescribeConfigsResponseData.class))
-                .then(response -> {
-                    var result = response.results().getFirst();
-                    return switch (Errors.forCode(result.errorCode())) {
-                        case NONE ->
-                            Task.of(result.configs().stream()
-                                    .filter(entry -> entry.value() != null)
-                                    .toList());
-                        case CLUSTER_AUTHORIZATION_FAILED ->
-                            Task.failed("the link's user needs DescribeConfigs on the cluster at the source");
-                        default ->
-                            Task.failed("broker %d answers %s".formatted(node, Errors.forCode(result.errorCode())));
-                    };
-                });
+        var call = SourceSnapshot.configsCall(ConfigResource.Kind.BROKER, List.of(Integer.toString(node)));
+        return brokers.send(node, call).then(response -> {
+            var result = response.results().getFirst();
+            return switch (Errors.forCode(result.errorCode())) {
+                case NONE ->
+                    Task.of(result.configs().stream()
+                            .filter(entry -> entry.value() != null)
+                            .toList());
+                case CLUSTER_AUTHORIZATION_FAILED ->
+                    Task.failed("the link's user needs DescribeConfigs on the cluster at the source");
+                default -> Task.failed("broker %d answers %s".formatted(node, Errors.forCode(result.errorCode())));
+            };
+        });
     }
 }

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -68,18 +67,16 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
         if (here.isShareGroup() != there.isShareGroup())
             return Task.of(List.of(difference(here, "is a share group in only one of the clusters")));
         return GroupRequests.offsets(cluster, here, topics::contains, false)
-                .then(own -> GroupRequests.offsets(source, there, topics::contains, false)
-                        .map(theirs -> {
-                            var atSource = theirs.stream()
-                                    .collect(Collectors.toMap(GroupOffset::partition, GroupOffset::offset));
-                            return own.stream()
-                                    .filter(offset -> offset.isOwn() || here.isShareGroup())
-                                    .map(offset -> compare(
-                                            here, offset, atSource.getOrDefault(offset.partition(), offset.offset())))
-                                    .flatMap(Optional::stream)
-                                    .limit(1)
-                                    .toList();
-                        }));
+                .combine(() -> GroupRequests.offsets(source, there, topics::contains, false), (own, theirs) -> {
+                    var atSource = GroupOffset.byPartition(theirs);
+                    for (var offset : own) {
+                        var same = atSource.getOrDefault(offset.partition(), offset);
+                        var difference = compare(here, offset, same.offset());
+                        if (difference.isPresent() && (offset.isOwn() || here.isShareGroup()))
+                            return List.of(difference.get());
+                    }
+                    return List.of();
+                });
     }
 
     /// From the time of forwarding on, a group that is ahead here has moved.
@@ -87,14 +84,10 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
         boolean rereads = own.offset() < theirs && !group.isShareGroup();
         boolean skips = own.offset() > theirs && link.mode() == Link.Mode.COPYING;
         if (!rereads && !skips) return Optional.empty();
-        return Optional.of(difference(
-                group,
-                "has offsets of its own here, which are kept: %d in %s, where the source has %d. It would %s"
-                        .formatted(
-                                own.offset(),
-                                own.partition(),
-                                theirs,
-                                rereads ? "read records again" : "skip records, unless it has moved")));
+        var effect = rereads ? "read records again" : "skip records, unless it has moved";
+        var reason = "has offsets of its own here, which are kept: %d in %s, where the source has %d. It would %s"
+                .formatted(own.offset(), own.partition(), theirs, effect);
+        return Optional.of(difference(group, reason));
     }
 
     private static Difference difference(ListedGroup group, String reason) {

@@ -53,23 +53,19 @@ public final class LinkCheck {
     private static Task<List<Difference>> compare(LocalCluster cluster, Link link, SourceCluster source) {
         var timeout = cluster.loop().schedule(TIMEOUT_NS, source::close);
         var copying = link.with(Link.Mode.COPYING);
-        return SourceSnapshot.take(source, copying, cluster.image())
-                .then(snapshot -> {
-                    var plan = new TopicPlan(copying, snapshot, cluster.image());
-                    var topics = plan.names().keySet();
-                    return all(List.of(
-                                    new TopicCheck(cluster, source, link, plan, snapshot).run(),
-                                    FirstBatches.check(source, link, plan, snapshot, cluster.image()),
-                                    new GroupCheck(cluster, source, link, topics).run(),
-                                    orUnknown(
-                                            "the share groups",
-                                            new ShareGroupCheck(cluster, source, link, topics).run()),
-                                    orUnknown("the settings of the brokers", BrokerSettings.compare(cluster, source)),
-                                    orUnknown(
-                                            "the ACLs", new AccessCheck(cluster, source, link, plan, snapshot).run())))
-                            .asTask();
-                })
-                .andFinally(timeout::cancel);
+        var compared = SourceSnapshot.take(source, copying, cluster.image()).then(snapshot -> {
+            var plan = new TopicPlan(copying, snapshot, cluster.image());
+            var topics = plan.names().keySet();
+            return all(List.of(
+                            new TopicCheck(cluster, source, link, plan, snapshot).run(),
+                            FirstBatches.check(source, link, plan, snapshot, cluster.image()),
+                            new GroupCheck(cluster, source, link, topics).run(),
+                            orUnknown("the share groups", new ShareGroupCheck(cluster, source, link, topics).run()),
+                            orUnknown("the settings of the brokers", BrokerSettings.compare(cluster, source)),
+                            orUnknown("the ACLs", new AccessCheck(cluster, source, link, plan, snapshot).run())))
+                    .asTask();
+        });
+        return compared.andFinally(timeout::cancel);
     }
 
     private static List<Difference> ofStatus(LinkStatus status) {

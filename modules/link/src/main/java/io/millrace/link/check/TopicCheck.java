@@ -101,26 +101,23 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
                 .flatMap(topic -> snapshot.metadata().find(topic.origin()).orElseThrow().partitions().stream()
                         .map(there -> new Pair(topic.name(), there, begun(topic.mirror(), there.index()))))
                 .toList();
-        return PartitionRequests.offsets(
-                        cluster,
-                        starts.stream().flatMap(pair -> pair.here().stream()).toList(),
-                        PartitionRequests.EARLIEST)
-                .then(own -> PartitionRequests.offsets(
-                                source, starts.stream().map(Pair::there).toList(), PartitionRequests.EARLIEST)
-                        .map(theirs -> {
-                            var skipped = new TreeMap<String, Long>();
-                            for (var pair : starts) {
-                                var there = pair.there();
-                                long start = pair.here()
-                                        .map(here -> own.get(here.name()))
-                                        .orElse(link.startOffset(there.topic(), there.topicId(), there.index()));
-                                long count = start - theirs.getOrDefault(there.name(), 0L);
-                                if (count > 0) skipped.merge(pair.topic(), count, Long::sum);
-                            }
-                            return skipped.entrySet().stream()
-                                    .map(topic -> skipped(topic.getKey(), topic.getValue()))
-                                    .toList();
-                        }));
+        var local = starts.stream().flatMap(pair -> pair.here().stream()).toList();
+        var remote = starts.stream().map(Pair::there).toList();
+        return PartitionRequests.offsets(cluster, local, PartitionRequests.EARLIEST)
+                .combine(() -> PartitionRequests.offsets(source, remote, PartitionRequests.EARLIEST), (own, theirs) -> {
+                    var skipped = new TreeMap<String, Long>();
+                    for (var pair : starts) {
+                        var there = pair.there();
+                        long start = pair.here()
+                                .map(here -> own.get(here.name()))
+                                .orElse(link.startOffset(there.topic(), there.topicId(), there.index()));
+                        long count = start - theirs.getOrDefault(there.name(), 0L);
+                        if (count > 0) skipped.merge(pair.topic(), count, Long::sum);
+                    }
+                    return skipped.entrySet().stream()
+                            .map(topic -> skipped(topic.getKey(), topic.getValue()))
+                            .toList();
+                });
     }
 
     /// @param here empty until the copy has begun

@@ -68,11 +68,8 @@ public final class PartitionRequests {
 
     /// Reads up to `maxBytes`, but at least the batch at `offset`. Waits for a moment if there is none.
     public static Task<Read> read(Brokers brokers, PartitionAddress address, long offset, int maxBytes) {
-        return read(
-                brokers,
-                address,
-                offset,
-                new FetchRequestData().setMaxBytes(maxBytes).setMinBytes(1).setMaxWaitMs(READ_WAIT_MS));
+        var request = new FetchRequestData().setMaxBytes(maxBytes);
+        return read(brokers, address, offset, request.setMinBytes(1).setMaxWaitMs(READ_WAIT_MS));
     }
 
     private static Task<Read> read(Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {

@@ -70,14 +70,9 @@ public final class SourceCluster implements Brokers {
     ///
     /// @param topics null for all
     public Task<SourceMetadata> metadata(@Nullable Collection<String> topics) {
-        var request = new MetadataRequestData()
-                .setAllowAutoTopicCreation(false)
-                .setTopics(
-                        topics == null
-                                ? null
-                                : topics.stream()
-                                        .map(name -> new MetadataRequestTopic().setName(name))
-                                        .toList());
+        var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+        if (topics == null) request.setTopics(null);
+        else for (var name : topics) request.topics().add(new MetadataRequestTopic().setName(name));
         return metadata(Call.of(request, 7, 12, MetadataResponseData.class), bootstrap.size());
     }
 

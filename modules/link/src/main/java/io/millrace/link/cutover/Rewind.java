@@ -34,18 +34,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: copying begins only when every replica has truncated. Both clusters may have used the same leader
 /// epochs after the fork, so a replica that came later could not find out where its log differs.
-public final class Rewind {
-
-    private final LocalCluster cluster;
-    private final Link link;
-    private final @Nullable SourceSnapshot snapshot;
-
-    /// @param snapshot null while the source does not answer
-    public Rewind(LocalCluster cluster, Link link, @Nullable SourceSnapshot snapshot) {
-        this.cluster = cluster;
-        this.link = link;
-        this.snapshot = snapshot;
-    }
+///
+/// @param snapshot null while the source does not answer
+public record Rewind(
+        LocalCluster cluster, Link link, @Nullable SourceSnapshot snapshot) {
 
     /// Tries to take each mirror to its next state. A failure says what the first mirror waits for.
     public Task<List<ControllerResponse>> step() {

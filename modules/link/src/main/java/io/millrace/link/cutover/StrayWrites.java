@@ -72,20 +72,13 @@ public record StrayWrites(long records, List<Trouble> troubles) {
     }
 
     private static Trouble trouble(MirroredTopic mirror, long records, Link link, SourceSnapshot snapshot) {
+        var cause =
+                mirror.state() == MirrorState.PROMOTED ? "came after the promotion" : "the failover has left behind";
         var reason = "%s has %d stray %s at the source, which %s"
-                .formatted(
-                        mirror.origin().topic(),
-                        records,
-                        records == 1 ? "record" : "records",
-                        mirror.state() == MirrorState.PROMOTED
-                                ? "came after the promotion"
-                                : "the failover has left behind");
-        return new Trouble(
-                reason,
-                snapshot.hasLinks()
-                        ? "unless the source stays in service, type `millrace link reverse %s --from HOST:PORT` at the source, which saves them in a topic"
-                                .formatted(link.name())
-                        : "move the producer, and read the source from the copied ends that `millrace link status %s --json` shows"
-                                .formatted(link.name()));
+                .formatted(mirror.origin().topic(), records, records == 1 ? "record" : "records", cause);
+        var remedy = snapshot.hasLinks()
+                ? "unless the source stays in service, type `millrace link reverse %s --from HOST:PORT` at the source, which saves them in a topic"
+                : "move the producer, and read the source from the copied ends that `millrace link status %s --json` shows";
+        return new Trouble(reason, remedy.formatted(link.name()));
     }
 }

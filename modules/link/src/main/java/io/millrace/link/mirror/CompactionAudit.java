@@ -113,19 +113,18 @@ final class CompactionAudit {
     /// Advances the position over records that the source still has.
     private Task<Boolean> compare() {
         if (position >= end) return Task.of(false);
-        return read(mirror.cluster(), mirror.address())
-                .then(own -> readSource().map(other -> {
-                    long next = Math.min(
-                            own.batches().getLast().endOffset(),
-                            other.batches().getLast().endOffset());
-                    var counts = other.batches().stream()
-                            .collect(Collectors.toMap(RecordBatch::baseOffset, RecordBatch::recordCount));
-                    boolean hasAll = own.batches().stream()
-                            .filter(batch -> batch.baseOffset() < next && !batch.isControl())
-                            .allMatch(batch -> counts.getOrDefault(batch.baseOffset(), -1) >= batch.recordCount());
-                    if (hasAll) position = next;
-                    return hasAll;
-                }));
+        return read(mirror.cluster(), mirror.address()).combine(this::readSource, (own, other) -> {
+            long next = Math.min(
+                    own.batches().getLast().endOffset(),
+                    other.batches().getLast().endOffset());
+            var counts = other.batches().stream()
+                    .collect(Collectors.toMap(RecordBatch::baseOffset, RecordBatch::recordCount));
+            boolean hasAll = own.batches().stream()
+                    .filter(batch -> batch.baseOffset() < next && !batch.isControl())
+                    .allMatch(batch -> counts.getOrDefault(batch.baseOffset(), -1) >= batch.recordCount());
+            if (hasAll) position = next;
+            return hasAll;
+        });
     }
 
     private Task<PartitionRequests.Read> readSource() {

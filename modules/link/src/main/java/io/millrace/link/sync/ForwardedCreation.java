@@ -110,13 +110,9 @@ public final class ForwardedCreation {
                     if (!(reply instanceof Result.Success<CreateTopicsResponseData.CreatableTopicResult>(var result)))
                         return refused(link, topic, Errors.REQUEST_TIMED_OUT, reply.problem());
                     var code = Errors.forCode(result.errorCode());
-                    return code == Errors.NONE
-                            ? awaitMirror(link, topic, MAX_POLLS)
-                            : refused(
-                                    link,
-                                    topic,
-                                    code,
-                                    SourceText.excerpt(Objects.requireNonNullElse(result.errorMessage(), code.name())));
+                    if (code == Errors.NONE) return awaitMirror(link, topic, MAX_POLLS);
+                    var message = Objects.requireNonNullElse(result.errorMessage(), code.name());
+                    return refused(link, topic, code, SourceText.excerpt(message));
                 });
     }
 

@@ -257,13 +257,10 @@ public final class GroupGate {
     private void forgetPast() {
         var links = cluster.image().links();
         long nowNs = cluster.clock().monotonicNs();
-        refusals.entrySet()
-                .removeIf(entry -> nowNs - entry.getValue().atNs() > WAITING_NS
-                        || links.find(entry.getKey().link())
-                                .filter(link -> link.spec()
-                                        .groups()
-                                        .matches(entry.getKey().group()))
-                                .isEmpty());
+        refusals.values().removeIf(refusal -> nowNs - refusal.atNs() > WAITING_NS);
+        refusals.keySet()
+                .removeIf(waiter -> links.find(waiter.link()).stream()
+                        .noneMatch(link -> link.spec().groups().matches(waiter.group())));
         outages.values().removeIf(outage -> nowNs - outage.lastNs() > WAITING_NS);
     }
 }

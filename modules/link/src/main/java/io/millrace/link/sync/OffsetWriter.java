@@ -37,18 +37,16 @@ public final class OffsetWriter {
     public static Task<Boolean> commit(LocalCluster cluster, String group, List<GroupOffset> offsets, int mark) {
         return write(cluster, group, offsets, (node, some) -> {
             var request = new OffsetCommitRequestData().setGroupId(group);
-            byTopic(some)
-                    .forEach((topic, ofTopic) -> request.topics()
-                            .add(new OffsetCommitRequestTopic()
-                                    .setName(topic)
-                                    .setPartitions(ofTopic.stream()
-                                            .map(offset -> new OffsetCommitRequestPartition()
-                                                    .setPartitionIndex(
-                                                            offset.partition().partition())
-                                                    .setCommittedOffset(offset.offset())
-                                                    .setCommittedLeaderEpoch(mark)
-                                                    .setCommittedMetadata(offset.metadata()))
-                                            .toList())));
+            byTopic(some).forEach((topic, ofTopic) -> {
+                var partitions = ofTopic.stream()
+                        .map(offset -> new OffsetCommitRequestPartition()
+                                .setPartitionIndex(offset.partition().partition())
+                                .setCommittedOffset(offset.offset())
+                                .setCommittedLeaderEpoch(mark)
+                                .setCommittedMetadata(offset.metadata()));
+                request.topics()
+                        .add(new OffsetCommitRequestTopic().setName(topic).setPartitions(partitions.toList()));
+            });
             return cluster.send(node, Call.of(request, 9, 9, OffsetCommitResponseData.class))
                     .map(response -> response.topics().stream()
                             .flatMap(topic -> topic.partitions().stream())

@@ -43,12 +43,10 @@ public record SourceSnapshot(
                     var report = described.orElse(LinkReport.Source.EMPTY);
                     var chunks = Brokers.chunks(relevantTopics(metadata, report, link, image), TOPICS_PER_REQUEST);
                     return Task.flatCollect(chunks, names -> describeConfigs(source, ConfigResource.Kind.TOPIC, names))
-                            .then(results -> source.metadata(null)
-                                    .map(later -> new SourceSnapshot(
-                                            metadata,
-                                            report,
-                                            described.isPresent(),
-                                            settingsOf(results, metadata, later))));
+                            .combine(
+                                    () -> source.metadata(null),
+                                    (results, later) -> settingsOf(results, metadata, later))
+                            .map(settings -> new SourceSnapshot(metadata, report, described.isPresent(), settings));
                 }));
     }
 
@@ -79,6 +77,11 @@ public record SourceSnapshot(
 
     public static Task<List<DescribeConfigsResult>> describeConfigs(
             SourceCluster source, ConfigResource.Kind kind, List<String> names) {
+        return source.sendToAny(configsCall(kind, names)).map(DescribeConfigsResponseData::results);
+    }
+
+    /// Asks for all settings of some resources.
+    public static Call<DescribeConfigsResponseData> configsCall(ConfigResource.Kind kind, List<String> names) {
         var request = new DescribeConfigsRequestData()
                 .setResources(names.stream()
                         .map(name -> new DescribeConfigsResource()
@@ -86,8 +89,7 @@ public record SourceSnapshot(
                                 .setResourceName(name)
                                 .setConfigurationKeys(null))
                         .toList());
-        return source.sendToAny(Call.of(request, 1, 4, DescribeConfigsResponseData.class))
-                .map(DescribeConfigsResponseData::results);
+        return Call.of(request, 1, 4, DescribeConfigsResponseData.class);
     }
 
     /// Whether the source has a view of the same name, topic and filter.

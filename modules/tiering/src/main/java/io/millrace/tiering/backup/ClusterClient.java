@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.request.coordinator.CoordinatorLocation;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -24,6 +25,12 @@ interface ClusterClient {
     /// Empty if the node does not respond in time.
     <R extends ApiMessage> Promise<Optional<R>> send(
             int node, ApiKeys api, int version, ApiMessage request, Class<R> type);
+
+    /// Like [#send], but fails without a response.
+    default <R extends ApiMessage> Task<R> ask(int node, int version, ApiMessage request, Class<R> type) {
+        return send(node, ApiKeys.forId(request.apiKey()), version, request, type)
+                .then(response -> response.map(Task::of).orElse(Task.failed("node " + node + " does not respond")));
+    }
 
     /// Appends a batch to a partition; `NONE` when it is committed.
     Promise<Errors> append(PartitionId partition, ByteBuffer batch);

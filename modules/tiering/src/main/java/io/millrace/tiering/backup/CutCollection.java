@@ -5,6 +5,7 @@ import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.tiering.cut.Cut;
 import io.millrace.tiering.cut.CutCodec;
@@ -19,7 +20,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Takes one [Cut]: has all nodes hold commits back, asks them where their partitions and groups are, and lets commits
 /// go on. In a cluster that has had no transactions it only asks.
@@ -50,20 +50,15 @@ final class CutCollection {
     }
 
     Promise<Cut> run(CutRequest.Sample request) {
-        return hold().flatMap(_ -> askAll(request, CutCodec::sample))
-                .map(CutSample::union)
-                .flatMap(sample -> GroupCollection.fetch(
-                                cluster, sample.committers().keySet())
-                        .flatMap(groups -> release()
-                                .map(hasLasted -> new Cut(
-                                        wallMs,
-                                        sample,
-                                        groups,
-                                        unfinished,
-                                        hasLasted
-                                                && groups.size()
-                                                        == sample.committers().size()
-                                                && isComplete(sample)))));
+        var sampled = hold().flatMap(_ -> askAll(request, CutCodec::sample)).map(CutSample::union);
+        return sampled.flatMap(sample -> {
+            var committers = sample.committers().keySet();
+            var fetched = GroupCollection.fetch(cluster, committers);
+            return fetched.flatMap(groups -> release().map(hasLasted -> {
+                boolean isWhole = hasLasted && groups.size() == committers.size() && isComplete(sample);
+                return new Cut(wallMs, sample, groups, unfinished, isWhole);
+            }));
+        });
     }
 
     private Promise<Boolean> hold() {
@@ -114,16 +109,11 @@ final class CutCollection {
     }
 
     private Promise<Optional<ByteBuffer>> ask(int node, byte[] request) {
-        return cluster.send(
-                        node,
-                        ApiKeys.LIST_TRANSACTIONS,
-                        0,
-                        PrivateTag.CUT.add(request, new ListTransactionsRequestData()),
-                        ListTransactionsResponseData.class)
-                .map(response -> {
-                    var answer = response.flatMap(PrivateTag.CUT::find);
-                    if (answer.isEmpty()) hasLostNode |= nodes.remove(node);
-                    return answer;
-                });
+        var tagged = PrivateTag.CUT.add(request, new ListTransactionsRequestData());
+        return cluster.ask(node, 0, tagged, ListTransactionsResponseData.class)
+                .map(PrivateTag.CUT::find)
+                .require(Optional::isPresent, Failure.Kind.UNSUPPORTED, "it takes no cuts")
+                .onFailure(_ -> hasLostNode |= nodes.remove(node))
+                .orElse(_ -> Optional.empty());
     }
 }

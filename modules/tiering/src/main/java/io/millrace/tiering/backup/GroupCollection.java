@@ -5,6 +5,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Task;
 import io.millrace.tiering.cut.CommitSet;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
@@ -27,7 +29,6 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Collects the offsets of all groups from their coordinators, for one backup.
@@ -62,7 +63,11 @@ final class GroupCollection {
     /// @param previous the groups of the previous backup
     static Promise<Result> collect(ClusterClient cluster, List<GroupOffsets> previous) {
         var collection = new GroupCollection(cluster, previous);
-        return collection.listGroups().flatMap(_ -> collection.fetchOffsets()).map(_ -> collection.result());
+        return collection
+                .listGroups()
+                .handle(_ -> collection.fetchOffsets())
+                .result()
+                .map(_ -> collection.result());
     }
 
     /// The offsets of some consumer groups, as far as their coordinators respond.
@@ -72,7 +77,7 @@ final class GroupCollection {
                 names.stream()
                         .map(name -> new GroupOffsets(name, false, List.of()))
                         .toList());
-        return collection.fetchOffsets().map(_ -> {
+        return collection.fetchOffsets().result().map(_ -> {
             collection.groups.keySet().retainAll(collection.answered);
             return GroupOffsets.committed(collection.groups.values());
         });
@@ -87,12 +92,12 @@ final class GroupCollection {
                 .count());
     }
 
-    private Promise<List<Boolean>> listGroups() {
+    private Task<?> listGroups() {
         var partitions = cluster.image()
                 .topic(TopicNameRules.CONSUMER_OFFSETS)
                 .map(Topic::partitions)
                 .orElse(List.of());
-        return Promise.allOf(partitions.stream()
+        return Task.allOf(partitions.stream()
                 .filter(PartitionState::hasLeader)
                 .map(PartitionState::leader)
                 .distinct()
@@ -100,61 +105,44 @@ final class GroupCollection {
                 .toList());
     }
 
-    private Promise<Boolean> listGroups(int node) {
-        return cluster.send(
-                        node,
-                        ApiKeys.LIST_GROUPS,
-                        LIST_GROUPS_VERSION,
-                        new ListGroupsRequestData(),
-                        ListGroupsResponseData.class)
-                .map(response -> {
-                    for (var listed :
-                            response.map(ListGroupsResponseData::groups).orElse(List.of())) {
+    private Task<?> listGroups(int node) {
+        return cluster.ask(node, LIST_GROUPS_VERSION, new ListGroupsRequestData(), ListGroupsResponseData.class)
+                .onSuccess(response -> {
+                    for (var listed : response.groups()) {
                         boolean isShareGroup = listed.groupType().equalsIgnoreCase("share");
                         var known = groups.get(listed.groupId());
                         if (known == null || known.isShareGroup() != isShareGroup)
                             groups.put(listed.groupId(), new GroupOffsets(listed.groupId(), isShareGroup, List.of()));
                     }
-                    return response.isPresent();
                 });
     }
 
-    private Promise<List<Boolean>> fetchOffsets() {
+    private Task<?> fetchOffsets() {
         var byDestination = new LinkedHashMap<Destination, List<String>>();
         for (var group : groups.values())
             cluster.coordinatorOf(group.group())
                     .ifPresent(node -> byDestination
                             .computeIfAbsent(new Destination(node, group.isShareGroup()), _ -> new ArrayList<>())
                             .add(group.group()));
-        return Promise.allOf(byDestination.entrySet().stream()
+        return Task.allOf(byDestination.entrySet().stream()
                 .map(entry -> fetchOffsets(entry.getKey(), entry.getValue()))
                 .toList());
     }
 
     /// One request after the other, until the node does not respond.
-    private Promise<Boolean> fetchOffsets(Destination destination, List<String> names) {
-        var done = Promise.completed(true);
-        for (int first = 0; first < names.size(); first += GROUPS_PER_REQUEST) {
-            var some = names.subList(first, Math.min(names.size(), first + GROUPS_PER_REQUEST));
-            done = done.flatMap(hasResponded -> {
-                if (!hasResponded) return Promise.completed(false);
-                return destination.isShareGroup()
-                        ? fetchStartOffsets(destination.node(), some)
-                        : fetchCommittedOffsets(destination.node(), some);
-            });
-        }
-        return done;
+    private Task<?> fetchOffsets(Destination destination, List<String> names) {
+        int node = destination.node();
+        return Task.forEach(
+                names.stream().gather(Gatherers.windowFixed(GROUPS_PER_REQUEST)).toList(),
+                some -> destination.isShareGroup() ? fetchStartOffsets(node, some) : fetchCommittedOffsets(node, some));
     }
 
-    private Promise<Boolean> fetchCommittedOffsets(int node, List<String> names) {
+    private Task<?> fetchCommittedOffsets(int node, List<String> names) {
         var request = new OffsetFetchRequestData();
         for (var name : names)
             request.groups().add(new OffsetFetchRequestGroup().setGroupId(name).setTopics(null));
-        return cluster.send(node, ApiKeys.OFFSET_FETCH, OFFSET_FETCH_VERSION, request, OffsetFetchResponseData.class)
-                .map(response -> {
-                    response.ifPresent(data -> data.groups().forEach(this::onCommittedOffsets));
-                    return response.isPresent();
-                });
+        return cluster.ask(node, OFFSET_FETCH_VERSION, request, OffsetFetchResponseData.class)
+                .onSuccess(data -> data.groups().forEach(this::onCommittedOffsets));
     }
 
     private void onCommittedOffsets(OffsetFetchResponseGroup group) {
@@ -172,23 +160,15 @@ final class GroupCollection {
         groups.put(group.groupId(), new GroupOffsets(group.groupId(), false, offsets));
     }
 
-    private Promise<Boolean> fetchStartOffsets(int node, List<String> names) {
+    private Task<?> fetchStartOffsets(int node, List<String> names) {
         var request = new DescribeShareGroupOffsetsRequestData();
         for (var name : names)
             request.groups()
                     .add(new DescribeShareGroupOffsetsRequestGroup()
                             .setGroupId(name)
                             .setTopics(null));
-        return cluster.send(
-                        node,
-                        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                        0,
-                        request,
-                        DescribeShareGroupOffsetsResponseData.class)
-                .map(response -> {
-                    response.ifPresent(data -> data.groups().forEach(this::onStartOffsets));
-                    return response.isPresent();
-                });
+        return cluster.ask(node, 0, request, DescribeShareGroupOffsetsResponseData.class)
+                .onSuccess(data -> data.groups().forEach(this::onStartOffsets));
     }
 
     /// A partition whose state cannot be read now has no start offset in the response.

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
@@ -22,7 +23,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Gives the groups of a restored cluster their offsets. No group has members yet, so this can be repeated.
@@ -46,12 +46,9 @@ final class GroupRestore {
         var failed = new TreeMap<String, Errors>();
         var requests = new ArrayList<Promise<Errors>>();
         for (var group : groups) {
-            var all = group.offsets();
-            for (int first = 0; first < all.size(); first += OFFSETS_PER_REQUEST) {
-                var part = new GroupOffsets(
-                        group.group(),
-                        group.isShareGroup(),
-                        all.subList(first, Math.min(all.size(), first + OFFSETS_PER_REQUEST)));
+            var parts = group.offsets().stream().gather(Gatherers.windowFixed(OFFSETS_PER_REQUEST));
+            for (var offsets : parts.toList()) {
+                var part = new GroupOffsets(group.group(), group.isShareGroup(), offsets);
                 var request = limiter.submit(() -> write(cluster, part), () -> Errors.NOT_COORDINATOR);
                 request.thenAccept(code -> {
                     if (code != Errors.NONE) failed.putIfAbsent(group.group(), code);
@@ -76,21 +73,15 @@ final class GroupRestore {
         var node = cluster.coordinatorOf(group.group());
         if (node.isEmpty()) return Promise.completed(Errors.COORDINATOR_NOT_AVAILABLE);
         var code = group.isShareGroup()
-                ? cluster.send(
+                ? cluster.ask(
                                 node.get(),
-                                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                                 0,
                                 alteration(cluster.image(), group),
                                 AlterShareGroupOffsetsResponseData.class)
-                        .map(response -> response.map(GroupRestore::errorOf))
-                : cluster.send(
-                                node.get(),
-                                ApiKeys.OFFSET_COMMIT,
-                                OFFSET_COMMIT_VERSION,
-                                commit(group),
-                                OffsetCommitResponseData.class)
-                        .map(response -> response.map(GroupRestore::errorOf));
-        return code.map(found -> found.orElse(Errors.REQUEST_TIMED_OUT));
+                        .map(GroupRestore::errorOf)
+                : cluster.ask(node.get(), OFFSET_COMMIT_VERSION, commit(group), OffsetCommitResponseData.class)
+                        .map(GroupRestore::errorOf);
+        return code.orElse(_ -> Errors.REQUEST_TIMED_OUT);
     }
 
     private static OffsetCommitRequestData commit(GroupOffsets group) {

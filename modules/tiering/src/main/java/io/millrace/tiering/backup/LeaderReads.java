@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -56,14 +55,13 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
                 .setMinBytes(1)
                 .setMaxWaitMs(FETCH_WAIT_MS)
                 .setTopics(List.of(wanted));
-        return askLeader(id, ApiKeys.FETCH, FETCH_VERSION, request, FetchResponseData.class)
-                .then(response -> {
-                    if (response.responses().isEmpty())
-                        return Task.failed(Errors.forCode(response.errorCode()).name());
-                    var partition = response.responses().getFirst().partitions().getFirst();
-                    var code = Errors.forCode(partition.errorCode());
-                    return code == Errors.NONE ? parse(partition, parser) : Task.failed(code.name());
-                });
+        return askLeader(id, FETCH_VERSION, request, FetchResponseData.class).then(response -> {
+            if (response.responses().isEmpty())
+                return Task.failed(Errors.forCode(response.errorCode()).name());
+            var partition = response.responses().getFirst().partitions().getFirst();
+            var code = Errors.forCode(partition.errorCode());
+            return code == Errors.NONE ? parse(partition, parser) : Task.failed(code.name());
+        });
     }
 
     /// The response of this node itself has a part of a file instead of bytes.
@@ -81,12 +79,10 @@ record LeaderReads(ClusterClient cluster, FileThread fileThread) {
         return parsed;
     }
 
-    <R extends ApiMessage> Task<R> askLeader(
-            PartitionId id, ApiKeys api, int version, ApiMessage request, Class<R> type) {
+    <R extends ApiMessage> Task<R> askLeader(PartitionId id, int version, ApiMessage request, Class<R> type) {
         var state = cluster.image().partition(id).filter(PartitionState::hasLeader);
         if (state.isEmpty()) return Task.failed("it has no leader");
-        return cluster.send(state.get().leader(), api, version, request, type)
-                .then(response ->
-                        response.isPresent() ? Task.of(response.get()) : Task.failed("its leader does not respond"));
+        return cluster.ask(state.get().leader(), version, request, type)
+                .recover(_ -> Task.failed("its leader does not respond"));
     }
 }

@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -89,12 +88,7 @@ final class SchemaLog {
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(wanted));
-        return reads.askLeader(
-                        new PartitionId(topic, 0),
-                        ApiKeys.LIST_OFFSETS,
-                        LIST_OFFSETS_VERSION,
-                        request,
-                        ListOffsetsResponseData.class)
+        return reads.askLeader(new PartitionId(topic, 0), LIST_OFFSETS_VERSION, request, ListOffsetsResponseData.class)
                 .then(response -> {
                     var partition = response.topics().getFirst().partitions().getFirst();
                     var code = Errors.forCode(partition.errorCode());

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The backups in an object store, and the object that names its owner. Belongs to one event loop.
-public final class StoredBackups {
+public record StoredBackups(ObjectStore store, Executor loop, FileThread fileThread) {
 
     private static final int MAX_OWNER_BYTES = 1_024;
 
@@ -61,23 +61,9 @@ public final class StoredBackups {
     /// @param damaged the newer backups that were skipped, each with the reason
     public record Search(@Nullable Backup backup, List<String> damaged, boolean needsNewerRelease) {}
 
-    private final ObjectStore store;
-    private final Executor loop;
-    private final FileThread fileThread;
-
-    public StoredBackups(ObjectStore store, Executor loop, FileThread fileThread) {
-        this.store = store;
-        this.loop = loop;
-        this.fileThread = fileThread;
-    }
-
     /// With the backups of all clusters.
     public Task<Contents> allContents() {
-        return owner().then(owner -> list().map(all -> new Contents(owner, all)));
-    }
-
-    FileThread fileThread() {
-        return fileThread;
+        return owner().combine(this::list, Contents::new);
     }
 
     DelayLogStore delayLogs() {
@@ -100,10 +86,8 @@ public final class StoredBackups {
     /// The id of the cluster that owns the store; empty if none does.
     public Task<String> owner() {
         return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
-                .mapResult(result -> result.hasFailed(Failure.Kind.NOT_FOUND)
-                        ? Result.of("")
-                        : result.map(
-                                bytes -> UTF_8.decode(bytes).toString().strip().replaceAll("[^\\w-]", "?")));
+                .map(bytes -> UTF_8.decode(bytes).toString().strip().replaceAll("[^\\w-]", "?"))
+                .ifNotFound("");
     }
 
     /// Makes a cluster the owner, so that the previous one stops writing and deleting.
@@ -152,10 +136,8 @@ public final class StoredBackups {
 
     private Task<Decoded> read(BackupKey key) {
         return store.getAll(key.toString(), BackupCodec.MAX_BYTES, loop)
-                .handle(result -> result.hasFailed(Failure.Kind.NOT_FOUND)
-                        ? Task.<Decoded>of(new Decoded.Damaged("it is gone"))
-                        : Task.completed(result)
-                                .then(bytes -> fileThread.run(() -> Result.of(BackupCodec.decode(bytes)))));
+                .<Decoded>then(bytes -> fileThread.run(() -> Result.of(BackupCodec.decode(bytes))))
+                .ifNotFound(new Decoded.Damaged("it is gone"));
     }
 
     /// Succeeds when the store has returned the bytes that were written.

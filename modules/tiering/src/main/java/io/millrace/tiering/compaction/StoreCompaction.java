@@ -86,14 +86,9 @@ public final class StoreCompaction {
 
     /// Whether more can be compacted after the next backup.
     public static boolean awaitsBackup(Partition partition) {
-        return isCompacted(partition)
-                && partition.tiers().compactionLimit()
-                        < partition
-                                .tiers()
-                                .local()
-                                .segmentAt(partition.logEndOffset())
-                                .offsets()
-                                .first();
+        if (!isCompacted(partition)) return false;
+        var active = partition.tiers().local().segmentAt(partition.logEndOffset());
+        return partition.tiers().compactionLimit() < active.offsets().first();
     }
 
     /// The time until tombstones expire or records are overdue, if nothing is appended.

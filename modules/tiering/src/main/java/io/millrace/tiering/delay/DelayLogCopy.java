@@ -42,18 +42,11 @@ public record DelayLogCopy(List<Part> parts, boolean isCurrent) {
     ///
     /// @param deliveredMs the store has all that was delivered by then
     DelayLogCopy retire(long logStart, long nowMs, long deliveredMs) {
-        return new DelayLogCopy(
-                parts.stream()
-                        .map(part -> part.offsets().end() > logStart
-                                ? part
-                                : new Part(
-                                        part.key(),
-                                        part.offsets(),
-                                        part.sizeBytes(),
-                                        part.crc(),
-                                        Math.min(part.retiredMs(), nowMs)))
-                        .dropWhile(part -> part.retiredMs() < deliveredMs)
-                        .toList(),
-                isCurrent);
+        var marked = parts.stream()
+                .map(part -> part.offsets().end() > logStart
+                        ? part
+                        : new Part(part.key, part.offsets, part.sizeBytes, part.crc, Math.min(part.retiredMs, nowMs)));
+        var needed = marked.dropWhile(part -> part.retiredMs() < deliveredMs).toList();
+        return new DelayLogCopy(needed, isCurrent);
     }
 }

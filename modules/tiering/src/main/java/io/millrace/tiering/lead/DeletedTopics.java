@@ -67,17 +67,15 @@ public final class DeletedTopics {
     /// A topic whose objects cannot be deleted holds up neither the other topics, nor those that are deleted later.
     private void run(ClusterImage image) {
         isRunning = true;
-        var tried = access.store()
-                .listAllFolders(ObjectKeys.TOPICS, access.loop())
-                .then(folders -> {
-                    var topics = folders.stream()
-                            .flatMap(folder -> ObjectKeys.topicOf(folder.key()).stream())
-                            .filter(image::wasDeleted)
-                            .toList();
-                    return Retirements.update(
-                                    access, ObjectKeys.TOPICS, topics.stream().mapToLong(IdSet::idOf))
-                            .then(retirements -> Task.tryEach(topics, 1, topic -> deleteObjects(topic, retirements)));
-                });
+        var listed = access.store().listAllFolders(ObjectKeys.TOPICS, access.loop());
+        var tried = listed.then(folders -> {
+            var topics = folders.stream()
+                    .flatMap(folder -> ObjectKeys.topicOf(folder.key()).stream())
+                    .filter(image::wasDeleted)
+                    .toList();
+            return Retirements.update(access, ObjectKeys.TOPICS, topics.stream().mapToLong(IdSet::idOf))
+                    .then(retirements -> Task.tryEach(topics, 1, topic -> deleteObjects(topic, retirements)));
+        });
         tried.thenAccept(result -> {
             isRunning = false;
             if (result instanceof Result.Failed<?>(var failure)) {
@@ -96,13 +94,13 @@ public final class DeletedTopics {
         var verdicts = new HashSet<Verdict>();
         var deleted = deleteBelow(
                 ObjectKeys.prefix(topic),
-                key -> reader.read(key)
-                        .then(RestoreNotes::requireReadable)
-                        .map(notes -> new Evidence(Evidence.Owner.DELETED, new Reading.Absent<>(), notes, false))
-                        .map(evidence ->
-                                Verdict.ofSweep(key, Verdict.Writer.EARLIER_LEADER, evidence.with(retirements), nowMs))
-                        .onSuccess(verdicts::add)
-                        .map(Verdict.Delete.class::isInstance));
+                key -> reader.read(key).then(RestoreNotes::requireReadable).map(notes -> {
+                    var evidence = new Evidence(Evidence.Owner.DELETED, new Reading.Absent<>(), notes, false);
+                    var verdict =
+                            Verdict.ofSweep(key, Verdict.Writer.EARLIER_LEADER, evidence.with(retirements), nowMs);
+                    verdicts.add(verdict);
+                    return verdict instanceof Verdict.Delete;
+                }));
         var ofNotes = ObjectKeys.note(access.image().clusterId(), ObjectKeys.prefix(topic), "");
         return deleted.then(_ -> verdicts.contains(new Verdict.Keep(Verdict.Reason.UNADOPTED))
                 ? Task.done()

@@ -63,13 +63,11 @@ final class DiscardStep {
     }
 
     private Task<?> discardInTopic() {
+        var newer = store.backups().newer();
         var compared = query.isDryRun() || access.holds().isCurrent()
                 ? Task.done()
-                : store.backups()
-                        .newer()
-                        .find()
-                        .then(newer ->
-                                newer.isEmpty() ? Task.done() : refuse("the newer backups must be discarded first"));
+                : newer.find()
+                        .require(List::isEmpty, Failure.Kind.REFUSED, "the newer backups must be discarded first");
         return compared.then(_ -> Task.forEach(
                 shards.all(),
                 shard -> shards.call(

@@ -83,18 +83,15 @@ final class TopicCopy {
     private Task<?> copyObject(RestoredLog source, RemoteObject object, String key) {
         if (!isWanted.getAsBoolean())
             return Task.failed(Failure.Kind.REFUSED, "the new topic was deleted, or another restore continues it");
-        return new ObjectCopy(context, source.stored().partition())
-                .run(object, key)
-                .onSuccess(isCopied -> {
-                    if (!isCopied)
-                        warn(
-                                source,
-                                "the offsets %d to %d are missing or corrupt; put their object at %s, or give them up with `millrace storage discard --missing`"
-                                        .formatted(
-                                                object.offsets().first(),
-                                                object.offsets().end() - 1,
-                                                key));
-                });
+        var copy = new ObjectCopy(context, source.stored().partition());
+        var offsets = object.offsets();
+        return copy.run(object, key).onSuccess(isCopied -> {
+            if (!isCopied)
+                warn(
+                        source,
+                        "the offsets %d to %d are missing or corrupt; put their object at %s, or give them up with `millrace storage discard --missing`"
+                                .formatted(offsets.first(), offsets.end() - 1, key));
+        });
     }
 
     private static RemoteObject shifted(RemoteObject object, long shiftMs) {

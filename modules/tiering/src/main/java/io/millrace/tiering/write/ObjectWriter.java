@@ -12,29 +12,16 @@ import java.util.function.BooleanSupplier;
 
 /// Stores objects for one event loop, within the node's byte rate. An object counts as stored only when its last
 /// bytes have been read back, so a store that acknowledges what it has not kept costs no record.
-public final class ObjectWriter {
+///
+/// @param rate shared by all loops
+/// @param pace the same
+public record ObjectWriter(StoreAccess access, ByteRateLimiter rate, TransferPace pace) {
 
     private static final int MAX_ATTEMPTS = 3;
     /// About a quarter of an hour.
     private static final int MAX_ATTEMPTS_DURING_OUTAGE = 120;
 
     private static final int READ_BACK_BYTES = 64;
-
-    private final StoreAccess access;
-    private final ByteRateLimiter rate;
-    private final TransferPace pace;
-
-    /// @param rate shared by all loops
-    /// @param pace the same
-    public ObjectWriter(StoreAccess access, ByteRateLimiter rate, TransferPace pace) {
-        this.access = access;
-        this.rate = rate;
-        this.pace = pace;
-    }
-
-    public TransferPace pace() {
-        return pace;
-    }
 
     /// Repeats a request that has failed a few times, with the same key and bytes.
     ///
