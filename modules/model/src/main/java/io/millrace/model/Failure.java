@@ -2,8 +2,8 @@ package io.millrace.model;
 
 /// Why a request to an object store or to another broker has failed. It may have taken effect nevertheless.
 ///
-/// @param message for the operator: what is wrong, and what to do if that is known. It has no capital letter at its
-///                start, no full stop at its end, and no secret
+/// @param message for the operator: what is wrong, and what to do if that is known. It has no capital letter at
+///                its start, no full stop at its end, and no secret
 public record Failure(Kind kind, String message) {
 
     /// What a caller can conclude.

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/// Asynchronous work that has started and may fail: a [Promise] of a [Result]. The first failure skips the remaining
-/// steps of a chain or a loop. Belongs to one event loop.
+/// Asynchronous work that has started and may fail: a [Promise] of a [Result]. The first failure skips the
+/// remaining steps of a chain or a loop. Belongs to one event loop.
 ///
 /// Work that only succeeds or fails is a `Task<?>`.
 public final class Task<T> {
@@ -147,8 +147,8 @@ public final class Task<T> {
         });
     }
 
-    /// Marks the value as input that can be anything. If a step throws that follows the success of this task, or of
-    /// a task that waits for it, `guard` makes a failure of the exception. Other exceptions are not caught.
+    /// Marks the value as input that can be anything. If a step throws that follows the success of this task, or
+    /// of a task that waits for it, `guard` makes a failure of the exception. Other exceptions are not caught.
     public Task<T> guarded(Function<RuntimeException, Failure> guard) {
         this.guard = guard;
         return this;

@@ -1,7 +1,7 @@
 /// # model: values and interfaces that all modules share
 ///
-/// Partition ids, offset ranges, clocks, and the results of asynchronous work: [Promise], and [Task] if it may fail.
-/// Packages below this one, among others:
+/// Partition ids, offset ranges, clocks, and the results of asynchronous work: [Promise], and [Task] if it may
+/// fail. Packages below this one, among others:
 ///
 /// - `record`: Kafka's record batches
 /// - `filter`: conditions on the headers of records

@@ -4,7 +4,7 @@ import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.log.EpochEnd;
-import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.model.Task;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,9 +91,8 @@ final class LogComparison {
                 .map(first -> new Verdict.Diverged(Math.max(first, ownStart), reason));
     }
 
-    /// A restore skips epochs from those of its backup, which may be some less than the mirror has.
     private boolean mayBeRestored() {
-        return address.leaderEpoch() - lastEpoch > RecoveredMetadata.EPOCH_GAP / 2;
+        return GuessedHistory.mayBeRestoredSource(lastEpoch, address.leaderEpoch());
     }
 
     private Verdict judge(long start, EpochEnd epochEnd, boolean isOutOfRange, boolean hasOtherBatch) {

@@ -72,6 +72,11 @@ public final class Forks {
         return next.after(List.of(child(parent, random, cause, skip)), next.index());
     }
 
+    /// The first leader epoch of a restored partition whose backup and objects have none above `highestEpoch`.
+    public static int epochAfterRestore(int highestEpoch) {
+        return Math.addExact(highestEpoch, EpochGaps.RESTORE);
+    }
+
     /// Corrects the cause of the last fork if that has looked like an ordinary restart.
     public static List<MetadataRecord> markLossy(ClusterImage image, Cause cause) {
         if (!History.isRecorded(image)) return List.of();

@@ -54,6 +54,19 @@ public record GuessedHistory(ClusterImage image) implements History {
         return laterEpoch - epoch >= EpochGaps.RESTORE;
     }
 
+    /// Whether a cluster that was restored from a backup may have written an object. No backup records its future.
+    ///
+    /// @param epoch of the object; the restore itself writes in the epoch before the first of its cluster
+    public static boolean mayBeOfLaterCluster(int backupEpoch, int epoch) {
+        return epoch - backupEpoch >= EpochGaps.RESTORE - 1;
+    }
+
+    /// Whether the source of a link may have been restored; Kafka's protocol does not show its forks. A restore skips
+    /// epochs from those of its backup, which may be some less than the mirror has.
+    public static boolean mayBeRestoredSource(int mirrorEpoch, int sourceEpoch) {
+        return sourceEpoch - mirrorEpoch > EpochGaps.RESTORE / 2;
+    }
+
     /// The losses are not counted, but each begins a leader epoch.
     @Override
     public Optional<String> lastLoss(Topic topic) {

@@ -20,7 +20,8 @@ public record GenerationFence(ObjectStore store, int generation) {
         var key = ObjectKeys.GENERATIONS + clusterId;
         return store.getAll(key, MAX_BYTES, loop)
                 .map(bytes -> UTF_8.decode(bytes).toString())
-                // Only a recovered quorum writes the object. So a damaged object lets none but such a quorum go on.
+                // Only a recovered quorum writes the object. So a damaged object lets none but such a quorum go
+                // on.
                 .map(text -> text.matches("[0-9]{1,9}\n") ? Integer.parseInt(text.strip()) : 1)
                 .ifNotFound(0)
                 .then(stored -> stored < generation

@@ -53,6 +53,7 @@ public final class ObjectKeys {
 
     private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})\\.(log|manifest|page)");
     private static final Pattern TOPIC = Pattern.compile(TOPICS + "([0-9a-f]{16})([0-9a-f]{16})/");
+    private static final Pattern INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
     private static final Pattern NOTE_OR_HOLD =
             Pattern.compile("(notes|holds)/[\\w-]+/(backups|delayed|topics(/[0-9a-f]{32}/[0-9]+)?)/[a-z]+");
     private static final HexFormat HEX = HexFormat.of();
@@ -96,7 +97,7 @@ public final class ObjectKeys {
     /// The partition that the key of an object belongs to; empty if it belongs to none.
     public static Optional<PartitionId> partitionOf(String key) {
         var parts = key.split("/", -1);
-        if (parts.length != 4 || !parts[2].matches("0|[1-9][0-9]{0,8}")) return Optional.empty();
+        if (parts.length != 4 || !INDEX.matcher(parts[2]).matches()) return Optional.empty();
         return topicOf(key).map(topic -> new PartitionId(topic, Integer.parseInt(parts[2])));
     }
 

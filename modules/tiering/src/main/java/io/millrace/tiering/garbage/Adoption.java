@@ -3,8 +3,8 @@ package io.millrace.tiering.garbage;
 import io.millrace.metadata.image.ObjectId;
 import java.util.stream.LongStream;
 
-/// Which objects of a partition a restore has adopted. All other objects of earlier clusters stay until an operator
-/// discards them, also if they arrive after the restore.
+/// Which objects of a partition a restore has adopted. All other objects of earlier clusters stay until an
+/// operator discards them, also if they arrive after the restore.
 ///
 /// @param firstEpoch the first leader epoch of the restored cluster
 public record Adoption(long firstEpoch, IdSet adopted) implements Note.Content {

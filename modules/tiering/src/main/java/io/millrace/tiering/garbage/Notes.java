@@ -19,9 +19,9 @@ public record Notes(ObjectStore store, Executor loop, String clusterId) {
         this(access.store(), access.loop(), access.image().clusterId());
     }
 
-    /// The topics whose objects stay unless an [Adoption] says otherwise: the restored topics, whose adoptions a copy
-    /// of the bucket may lack, and the topics that were deleted before, which an earlier backup may have. The note
-    /// also has a zero, so every restore leaves it.
+    /// The topics whose objects stay unless an [Adoption] says otherwise: the restored topics, whose adoptions a
+    /// copy of the bucket may lack, and the topics that were deleted before, which an earlier backup may have. The
+    /// note also has a zero, so every restore leaves it.
     public Note<IdSet> keptTopics() {
         return ids(ObjectKeys.TOPICS, "kept");
     }

@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 
 /// Keeps what the cluster no longer needs for as long as backups name it; see [TieringConfig#history].
 ///
-/// A [Note] has pairs of an id and the time at which it was first found unneeded, so that restarts and leader changes
-/// do not begin the wait again. A lost note only delays deletions.
+/// A [Note] has pairs of an id and the time at which it was first found unneeded, so that restarts and leader
+/// changes do not begin the wait again. A lost note only delays deletions.
 public record Retirements(Map<Long, Long> sinceMs, long historyMs) implements Note.Content {
 
     /// Searches for garbage are this many delays of deletions apart: twelve hours by default.

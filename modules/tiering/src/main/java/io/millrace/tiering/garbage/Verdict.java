@@ -2,7 +2,8 @@ package io.millrace.tiering.garbage;
 
 import io.millrace.tiering.access.ObjectKeys;
 
-/// Whether an object of a partition may be deleted. A pure function of its key, its writer, the [Evidence] and time.
+/// Whether an object of a partition may be deleted. A pure function of its key, its writer, the [Evidence] and
+/// time.
 ///
 /// Invariant: only positive evidence leads to [Delete]. Evidence that is unreadable counts for the object.
 public sealed interface Verdict {

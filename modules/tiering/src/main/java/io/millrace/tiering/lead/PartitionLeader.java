@@ -302,7 +302,7 @@ final class PartitionLeader {
         var config = access.config();
         long scheduledNs = nextSweepNs;
         withInventory(inventory -> {
-                    mayHaveInherited = inventory.namedIds().anyMatch(leadership.ids()::mayBeInherited);
+                    mayHaveInherited = inventory.namedIds().anyMatch(leadership::mayBeInherited);
                     return OrphanSweep.run(context, leadership.id(), inventory);
                 })
                 .thenAccept(result -> {

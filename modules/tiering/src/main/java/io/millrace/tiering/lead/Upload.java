@@ -131,7 +131,7 @@ final class Upload {
                 && last.offsets().first() >= Math.max(segment.offsets().first(), tiers.localStartOffset())
                 && !partition.hasCorruptRecords()
                 && !last.isLost()
-                && !leadership.ids().mayBeInherited(last.id());
+                && !leadership.mayBeInherited(last.id());
     }
 
     /// Uploads the segment at [#endOffset], and the closed segments after it that are due too.

@@ -1,6 +1,6 @@
 package io.millrace.tiering.restore;
 
-import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
@@ -37,16 +37,13 @@ public final class IntactLogSearch {
     private final ManifestSummary named;
     private final OffsetRange wanted;
     private final NavigableMap<String, Long> listed;
-
-    /// Objects from this leader epoch on may be those of a later cluster, which has compacted them with its own
-    /// records.
-    private final long foreignEpoch;
+    private final int backupEpoch;
 
     private @Nullable Manifest namedManifest;
     private @Nullable Candidate best;
 
     private IntactLogSearch(RestoredLog log, ManifestSummary named, NavigableMap<String, Long> listed, int epoch) {
-        this.foreignEpoch = (long) epoch + RecoveredMetadata.EPOCH_GAP - 1;
+        this.backupEpoch = epoch;
         this.stored = log.stored();
         this.log = log;
         this.named = named;
@@ -136,11 +133,13 @@ public final class IntactLogSearch {
                 : other.epochOf(last) <= named.lastEpoch();
     }
 
+    /// A later cluster may have compacted its objects with its own records.
     private List<RemoteObject> wantedObjects(StoredObjects.Contents contents) {
         return contents.objects().stream()
                 .filter(object -> wantedOffsets(object) > 0)
-                .takeWhile(object ->
-                        contents.ref().equals(named.manifest()) || object.id().leaderEpoch() < foreignEpoch)
+                .takeWhile(object -> contents.ref().equals(named.manifest())
+                        || !GuessedHistory.mayBeOfLaterCluster(
+                                backupEpoch, object.id().leaderEpoch()))
                 .toList();
     }
 

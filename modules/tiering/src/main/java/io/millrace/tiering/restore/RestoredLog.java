@@ -1,7 +1,7 @@
 package io.millrace.tiering.restore;
 
 import io.millrace.log.EpochHistory;
-import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
@@ -125,7 +125,7 @@ public final class RestoredLog {
 
     /// The first leader epoch of the restored cluster.
     int firstEpoch() {
-        return Math.addExact(highestEpoch, RecoveredMetadata.EPOCH_GAP);
+        return Forks.epochAfterRestore(highestEpoch);
     }
 
     /// Stores the new objects, and which objects the restored cluster may delete later.

@@ -1,5 +1,7 @@
 package io.millrace.tiering.write;
 
+import io.millrace.metadata.history.History;
+import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
@@ -24,6 +26,11 @@ public record Leadership(Shard shard, PartitionId id, ObjectIds ids) {
                 .partition(id)
                 .filter(state -> state.leaderEpoch() == ids.leaderEpoch())
                 .isEmpty();
+    }
+
+    /// Whether an object may be from before a restore, so that the backups of an earlier cluster name it.
+    public boolean mayBeInherited(ObjectId object) {
+        return History.of(shard.image()).isRestoredBetween(object.leaderEpoch(), ids.leaderEpoch());
     }
 
     public String name() {

@@ -123,7 +123,7 @@ public final class ManifestChange {
     /// Like [#drop], for an object that has not expired. An inherited object may have records that a restore has not
     /// adopted, so it is left to a sweep.
     public void replace(RemoteObject object) {
-        if (!ids.mayBeInherited(object.id())) drop(object);
+        if (!leadership.mayBeInherited(object.id())) drop(object);
     }
 
     /// The new manifest does not have this page of the current manifest, although it may have its objects.
@@ -133,7 +133,7 @@ public final class ManifestChange {
 
     /// A restore adopts no manifests and pages, so that it can be repeated. A sweep tells whether there was a restore.
     private void dropList(ObjectRef list, ObjectKeys.Kind kind) {
-        if (!ids.mayBeInherited(list.id())) dropped.add(ObjectKeys.of(partition, list.id(), kind));
+        if (!leadership.mayBeInherited(list.id())) dropped.add(ObjectKeys.of(partition, list.id(), kind));
     }
 
     private Task<?> endLastPage() {

@@ -1,6 +1,5 @@
 package io.millrace.tiering.write;
 
-import io.millrace.metadata.controller.RecoveredMetadata;
 import io.millrace.metadata.image.ObjectId;
 
 /// Hands out the ids of the objects that one leader writes in its epoch: consecutive numbers from a random start.
@@ -26,11 +25,6 @@ public final class ObjectIds {
     /// How many ids have been handed out.
     public long count() {
         return count;
-    }
-
-    /// Whether an id may be from before a restore, so that the backups of an earlier cluster name it.
-    public boolean mayBeInherited(ObjectId id) {
-        return leaderEpoch - id.leaderEpoch() >= RecoveredMetadata.EPOCH_GAP;
     }
 
     /// Whether this leader has handed an id out.

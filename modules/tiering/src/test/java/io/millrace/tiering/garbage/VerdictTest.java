@@ -1,6 +1,7 @@
 package io.millrace.tiering.garbage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.PartitionId;
@@ -10,7 +11,10 @@ import io.millrace.tiering.garbage.Verdict.Reason;
 import io.millrace.tiering.garbage.Verdict.Writer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -32,6 +36,8 @@ class VerdictTest {
     private static final ObjectId ID = new ObjectId(3, 7);
     private static final String KEY = ObjectKeys.of(new PartitionId(new Uuid(1, 9), 0), ID, ObjectKeys.Kind.LOG);
     private static final Verdict DELETE = new Verdict.Delete();
+    private static final Set<String> SWEPT = deletedBy(VerdictTest::sweep);
+    private static final Set<String> DISCARDED = deletedBy(VerdictTest::discard);
 
     /// The first row that matches counts.
     private static final List<Map.Entry<Pattern, Verdict>> SWEEP = List.of(
@@ -57,10 +63,7 @@ class VerdictTest {
             var rows = SWEEP.stream().filter(row -> row.getKey().matcher(each).matches());
             var expected = rows.findFirst().orElseThrow().getValue();
             assertEquals(expected, sweep(each), each);
-            assertEquals(
-                    foreign.contains(expected) && unneeded.test(each),
-                    discard(each).equals(DELETE),
-                    each);
+            assertEquals(foreign.contains(expected) && unneeded.test(each), DISCARDED.contains(each), each);
         });
     }
 
@@ -69,18 +72,19 @@ class VerdictTest {
         cases().forEach(each -> {
             for (int column : List.of(2, 3, 4, 7, 8)) {
                 var less = with(each, column, '?');
-                if (sweep(less).equals(DELETE)) assertEquals(DELETE, sweep(each), each);
-                if (discard(less).equals(DELETE)) assertEquals(DELETE, discard(each), each);
+                assertTrue(SWEPT.contains(each) || !SWEPT.contains(less), each);
+                assertTrue(DISCARDED.contains(each) || !DISCARDED.contains(less), each);
             }
         });
     }
 
-    /// The note of kept topics has every topic that a restore has met, and the backups of the earlier cluster stay.
+    /// The note of kept topics has every topic that a restore has met, and the backups of the earlier cluster
+    /// stay.
     @Test
     void aSweepDeletesNothingMoreWhenNotesOfARestoreAreLost() {
         cases().filter(each -> each.charAt(3) != 'n' && each.charAt(5) == 'y').forEach(each -> {
             for (int column : List.of(3, 4, 7, 8))
-                if (sweep(with(each, column, '-')).equals(DELETE)) assertEquals(DELETE, sweep(each), each);
+                assertTrue(SWEPT.contains(each) || !SWEPT.contains(with(each, column, '-')), each);
         });
     }
 
@@ -95,6 +99,10 @@ class VerdictTest {
         var cases = Stream.of("");
         for (var column : COLUMNS) cases = cases.flatMap(start -> column.chars().mapToObj(next -> start + (char) next));
         return cases;
+    }
+
+    private static Set<String> deletedBy(Function<String, Verdict> rule) {
+        return cases().filter(each -> rule.apply(each).equals(DELETE)).collect(Collectors.toSet());
     }
 
     private static String with(String each, int column, char letter) {
