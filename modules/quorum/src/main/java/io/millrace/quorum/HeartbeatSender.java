@@ -43,8 +43,8 @@ final class HeartbeatSender {
     private final Function<HeartbeatRequest, HeartbeatResponse> localHandler;
     private final CompletableFuture<String> removed = new CompletableFuture<>();
 
-    /// The registration of this process; null before [#start].
-    private @Nullable Registration registration;
+    /// The registration of this process; null before [#start]. Also read by the thread that stops the node.
+    private volatile @Nullable Registration registration;
 
     private boolean isReady;
     private BooleanSupplier hasStoreFailed = () -> false;
@@ -236,15 +236,25 @@ final class HeartbeatSender {
                 if (isReady && !sent.isReady()) send();
             }
             case UNKNOWN ->
-                onRemoved("this node, %d, was removed from the cluster; with an empty data directory it can join again"
-                        .formatted(sent.node()));
+                onRemoved(
+                        sent,
+                        "this node, %d, was removed from the cluster; with an empty data directory it can join again"
+                                .formatted(sent.node()));
             case REPLACED ->
-                onRemoved("another process runs as node %d now; was its data directory copied?".formatted(sent.node()));
+                onRemoved(
+                        sent,
+                        "another process runs as node %d now; was its data directory copied?".formatted(sent.node()));
             case NOT_LEADING -> {}
         }
     }
 
-    private void onRemoved(String why) {
+    /// Only if the metadata confirms it: a controller with an older disk has forgotten the registration.
+    private void onRemoved(HeartbeatRequest sent, String why) {
+        if (metadataCache
+                .newest()
+                .node(sent.node())
+                .filter(node -> node.incarnation().equals(sent.incarnation()))
+                .isPresent()) return;
         if (removed.complete(why)) LOG.error("{}", why);
         isClosed = true;
     }

@@ -63,7 +63,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// Why the log could not be used when it was opened last. Logged once. Written by the thread that opens it.
     private volatile String lastDefect = "";
 
-    /// Written by a thread that handles Raft messages, and read by the thread that closes the quorum.
+    /// Written by the quorum loop or a thread for Raft messages, and read by the thread that closes the quorum.
     private volatile boolean hasDiverged;
 
     /// Shared by the thread that opens the log and the threads that handle Raft messages, as is `hasHandledMessage`.
@@ -278,6 +278,14 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         // a log that is being copied passes through this state too
         if (!isLeading && !hasHandledMessage && quorum.clock().monotonicNs() - openedNs < SELF_ELECTION_NS)
             throw new IOException("this node has not read its metadata yet");
+    }
+
+    void markDiverged() {
+        hasDiverged = true;
+    }
+
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     /// Call this when the log is closed, before the node starts again.

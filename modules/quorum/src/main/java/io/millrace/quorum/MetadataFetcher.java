@@ -30,6 +30,10 @@ final class MetadataFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataFetcher.class);
 
     private static final int MAX_WAIT_MS = 2_000;
+
+    /// Without a controller, the next node is asked sooner.
+    private static final int SEARCH_WAIT_MS = 200;
+
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(MAX_WAIT_MS + 2_000);
     private static final Duration MAX_RESPONSE_TIMEOUT = Duration.ofSeconds(32);
     private static final long RETRY_DELAY_NS = 50_000_000;
@@ -95,7 +99,7 @@ final class MetadataFetcher {
         needsFullImage |= !isChecked && node == controllerLocator.controllerId();
         var request = new QuorumMessages.FetchMetadataRequest(
                         needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(),
-                        MAX_WAIT_MS,
+                        isChecked ? MAX_WAIT_MS : SEARCH_WAIT_MS,
                         base.properties().forkId())
                 .encode();
         var timeout = longerTimeouts.getOrDefault(node, RESPONSE_TIMEOUT);
@@ -240,7 +244,7 @@ final class MetadataFetcher {
         // if all voters have gone back, the other nodes have metadata that no election brings back
         var voters = quorum.peers().votersOfOwnLog();
         boolean mayBeLost = !isOfController && !quorum.peers().mayRegister() && !voters.contains(sender);
-        if (hasDiverged && isOfController) quorum.onDiverged();
+        if (hasDiverged && isOfController) quorum.onDivergedFrom(image);
         else if (!hasDiverged
                 && !(mayBeLost && voters.containsAll(image.properties().voters()))) quorum.publish(image);
     }

@@ -235,9 +235,25 @@ public final class Quorum implements AutoCloseable {
         return diverged;
     }
 
+    /// Whether the disks of this node depend on metadata that has [#diverged]. Before its registration, a node may
+    /// only have fetched that from another node. Thread-safe.
+    public boolean hasLostOwnMetadata() {
+        return diverged.isDone() && (peers().isRegistered() || peers().voter().hasDiverged());
+    }
+
     /// Lets [#close] set a diverged Raft log aside: what this node still needs of it is saved. Thread-safe.
     public void releaseDivergedLog() {
         isDivergedLogReleased = true;
+    }
+
+    /// The controller has sent an image that does not continue the image of this node. Runs on the quorum loop.
+    void onDivergedFrom(ClusterImage image) {
+        // otherwise each start would end here, before Raft has compared the logs
+        if (History.isRecorded(image)
+                && image.properties().voters().size() > 1
+                && History.of(image).hasDivergedFrom(imageOfLog()))
+            peers().voter().markDiverged();
+        onDiverged();
     }
 
     /// Thread-safe.
@@ -325,7 +341,7 @@ public final class Quorum implements AutoCloseable {
         isClosing = true;
         var log = open;
         if (log != null) log.close();
-        if (peers != null && isDivergedLogReleased) peers.setLogAsideIfDiverged();
+        if (peers != null && isDivergedLogReleased) peers.voter().setLogAsideIfDiverged();
         ready.completeExceptionally(new IOException("the metadata log is closed"));
         try {
             quorumLoop.execute(this::closeOnLoop);

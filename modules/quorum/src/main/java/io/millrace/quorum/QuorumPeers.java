@@ -416,10 +416,10 @@ public final class QuorumPeers {
                         : QuorumView.NONE);
     }
 
-    /// Whether this node may register. One of several voters first has to find a controller that knows them all: a
-    /// node with an older disk may take itself for the only voter. Thread-safe.
+    /// Whether this node may register. It first has to find a controller that knows all voters: a node with an older
+    /// disk may take itself for the only voter. Thread-safe.
     public boolean mayRegister() {
-        return hasFoundController || votersOfOwnLog().size() < 2;
+        return hasFoundController || isOnlyVoter();
     }
 
     /// Starts sending heartbeats to the controller. Thread-safe.
@@ -481,9 +481,8 @@ public final class QuorumPeers {
         return heartbeatSender.removed();
     }
 
-    /// See [LocalVoter#setLogAsideIfDiverged]. Must not be called on an event loop.
-    void setLogAsideIfDiverged() {
-        localVoter.setLogAsideIfDiverged();
+    LocalVoter voter() {
+        return localVoter;
     }
 
     void close() {

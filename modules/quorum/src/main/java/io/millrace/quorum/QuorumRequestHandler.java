@@ -195,9 +195,11 @@ final class QuorumRequestHandler {
         long forkId = (recent == null ? quorum.image() : quorum.imageOfLog())
                 .properties()
                 .forkId();
-        // only whole images show whether the caller's history has diverged, and only the controller's image counts
+        // only whole images show whether the caller's history has diverged
         if (request.forkId() != Fork.NO_ID && request.forkId() != forkId)
-            return quorum.isController() ? fullImages.response() : Promise.completed(noUpdate());
+            return quorum.isController() || quorum.image().index() > request.afterIndex()
+                    ? fullImages.response()
+                    : Promise.completed(noUpdate());
         if (recent == null && request.afterIndex() > 0 && ImageWorker.isLarge(quorum.image()))
             return Promise.completed(noUpdate());
         if (request.afterIndex() >= (recent == null ? quorum.image().index() : recent.end())) return null;

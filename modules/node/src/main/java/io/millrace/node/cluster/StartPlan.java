@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -59,7 +60,8 @@ record StartPlan(int node, Uuid incarnation, ClusterImage stored, boolean hasDiv
     /// forgotten partition is.
     record SetAsideAllBut(Set<PartitionId> kept) implements Step {}
 
-    /// The cluster may be about to delete the records of these topics by a setting that an operator had replaced.
+    /// The cluster may be about to delete the records of these topics: by a setting that an operator had replaced,
+    /// or because the object store has other records at their offsets.
     record CopyRecords(Set<Uuid> topics) implements Step {}
 
     record DeleteLostMetadata() implements Step {}
@@ -100,11 +102,12 @@ record StartPlan(int node, Uuid incarnation, ClusterImage stored, boolean hasDiv
             for (var part : inParts(unfinished)) steps.add(new Report(new ReportLostReplicas(node, incarnation, part)));
             // it has elected itself, so its epochs may also be those of other records
             steps.add(keep((_, state) -> state.replicas().equals(List.of(node))));
+            steps.add(new CopyRecords(topics(this::hasOtherObjects)));
         } else {
             // other replicas would be deleted, or truncated as the targets of moves
             steps.add(keep((_, state) ->
                     state.original().contains(node) || state.eligibleLeaders().contains(node)));
-            steps.add(new CopyRecords(topicsWithLostSettings()));
+            steps.add(new CopyRecords(topics(this::hasLostSettings)));
         }
         if (current.level().includes(ClusterLevel.VERIFIED_REPLICAS))
             for (var part : inParts(forgottenEpochs())) steps.add(new Report(new RequestComparison(part)));
@@ -152,10 +155,20 @@ record StartPlan(int node, Uuid incarnation, ClusterImage stored, boolean hasDiv
         return stored.partition(id).map(PartitionState::leaderEpoch).orElse(-1);
     }
 
-    private Set<Uuid> topicsWithLostSettings() {
+    private boolean hasOtherObjects(Topic topic) {
+        return !stored.remoteLogs()
+                .ofTopic(topic.id())
+                .equals(current.remoteLogs().ofTopic(topic.id()));
+    }
+
+    private boolean hasLostSettings(Topic topic) {
+        return !deletingSettings(stored, topic).equals(deletingSettings(current, topic));
+    }
+
+    private Set<Uuid> topics(Predicate<Topic> condition) {
         return stored.topics().stream()
                 .filter(topic -> current.topic(topic.id()).isPresent())
-                .filter(topic -> !deletingSettings(stored, topic).equals(deletingSettings(current, topic)))
+                .filter(condition)
                 .map(Topic::id)
                 .collect(Collectors.toSet());
     }

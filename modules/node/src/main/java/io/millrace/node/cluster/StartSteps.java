@@ -123,8 +123,8 @@ public final class StartSteps {
                         the cluster has lost settings of topic %s, and there is no space to save its records. \
                         Set its retention and cleanup policy again, or free space""".formatted(stored.topic())));
                 LOG.warn(
-                        "a copy of partition {} is set aside in {}: check the retention, cleanup policy and unclean elections"
-                                + " of its topic, which may have gone back to earlier settings",
+                        "a copy of partition {} is set aside in {}: it may have records that the cluster deletes or lacks."
+                                + " Check the retention, cleanup policy and unclean elections of its topic",
                         name,
                         copy);
             }

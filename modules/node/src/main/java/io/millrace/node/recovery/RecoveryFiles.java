@@ -61,10 +61,15 @@ public final class RecoveryFiles {
         this.lostFile = dataDir.resolve("metadata.lost");
     }
 
+    /// Writes nothing, and needs no lock.
+    public static RecoveryFiles read(Disk disk, Path dataDir, NodeIdentity identity) throws IOException {
+        return new RecoveryFiles(disk, dataDir, identity, Generation.read(disk, dataDir));
+    }
+
     /// Completes a change of the generation. Called with the data directory locked, before the Raft log is opened.
     public static RecoveryFiles open(Disk disk, Path dataDir, NodeIdentity identity)
             throws IOException, InterruptedException {
-        var files = new RecoveryFiles(disk, dataDir, identity, Generation.read(disk, dataDir));
+        var files = read(disk, dataDir, identity);
         if (files.running.number() > 0 && !files.log().exist()) {
             files.setOldLogAside();
             if (files.running.voter() == identity.nodeId() && disk.exists(files.recoveredFile)) files.createLog();
@@ -80,7 +85,7 @@ public final class RecoveryFiles {
     /// The newest metadata in a directory; the empty image if it has none. Writes nothing, and needs no lock.
     static ClusterImage readImage(Path dataDir, NodeIdentity identity) throws IOException {
         var disk = new LocalDisk();
-        var files = new RecoveryFiles(disk, dataDir, identity, Generation.read(disk, dataDir));
+        var files = read(disk, dataDir, identity);
         if (!disk.exists(files.logDir) && !disk.exists(files.copyFile)) return ClusterImage.EMPTY;
         return SurvivingMetadata.newest(files.readAll(ClusterImage.EMPTY))
                 .orElseThrow(() -> new IOException("its metadata cannot be read"))
@@ -101,7 +106,7 @@ public final class RecoveryFiles {
     }
 
     private void createLog() throws IOException, InterruptedException {
-        var recovered = read(recoveredFile);
+        var recovered = decode(recoveredFile);
         if (recovered.generation() != running.number()) return;
         createLog(dataDir, running.qualify(identity.clusterId()), identity.nodeId(), recovered.image());
     }
@@ -119,7 +124,7 @@ public final class RecoveryFiles {
         disk.syncDirectory(dataDir);
     }
 
-    private SurvivingMetadata read(Path file) throws IOException {
+    private SurvivingMetadata decode(Path file) throws IOException {
         return SurvivingMetadata.decode(
                 AtomicTextFile.readBytes(disk, file, Integer.MAX_VALUE).array());
     }
@@ -185,7 +190,7 @@ public final class RecoveryFiles {
     private Optional<SurvivingMetadata> readCopy() {
         if (!disk.exists(copyFile)) return Optional.empty();
         try {
-            return Optional.of(read(copyFile));
+            return Optional.of(decode(copyFile));
         } catch (IOException e) {
             LOG.warn("{} is of no use for a recovery", copyFile, e);
             return Optional.empty();
@@ -207,7 +212,7 @@ public final class RecoveryFiles {
     ///
     /// @param inMemory is stored if the disk has no Raft log
     public synchronized void saveIfDiverged(Quorum quorum, ClusterImage inMemory) throws IOException {
-        if (!quorum.diverged().isDone()) return;
+        if (!quorum.hasLostOwnMetadata()) return;
         if (!disk.exists(lostFile)) {
             var image = disk.exists(logDir) && log().exist()
                     ? OfflineMetadataLog.read(log()).image()
@@ -223,7 +228,7 @@ public final class RecoveryFiles {
     public synchronized Optional<ClusterImage> readLost() throws IOException {
         if (!disk.exists(lostFile)) return Optional.empty();
         try {
-            return Optional.of(read(lostFile).image());
+            return Optional.of(decode(lostFile).image());
         } catch (IOException e) {
             throw new IOException("""
                     %s cannot be read. Keep the data directory, which may have the only copies of some records, and \
