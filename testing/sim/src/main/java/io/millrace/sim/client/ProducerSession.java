@@ -76,4 +76,9 @@ public final class ProducerSession {
     private static Target target(@Nullable String transactionalId) {
         return transactionalId == null ? new AnyNode() : new Coordinator(CoordinatorType.TRANSACTION, transactionalId);
     }
+
+    @Override
+    public String toString() {
+        return "producer %d, epoch %d".formatted(id, epoch);
+    }
 }

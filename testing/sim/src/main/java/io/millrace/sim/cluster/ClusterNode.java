@@ -1,6 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.broker.BrokerContext;
+import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
 import io.millrace.config.ServerSettings;
 import io.millrace.link.cluster.Sources;
@@ -12,12 +13,8 @@ import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
-import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.NodeRoles;
@@ -26,6 +23,7 @@ import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.Quorum;
@@ -37,12 +35,14 @@ import io.millrace.request.DiskUsage;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.NodeSettingsCheck;
 import io.millrace.request.login.DelegationTokenSecrets;
+import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
 import io.millrace.rpc.RemoteLeaderEndpoint;
 import io.millrace.rpc.RpcChannelFactory;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.SimCrash;
+import io.millrace.sim.SimDisk;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.HostProcess;
 import io.millrace.sim.host.SimVoterStorage;
@@ -53,15 +53,12 @@ import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
 import io.millrace.wire.KafkaRecordReader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated node: the product without sockets, HTTP and Ratis, assembled anew for each process.
@@ -77,18 +74,12 @@ final class ClusterNode {
     /// The main log directory.
     static final Path DATA_DIR = Path.of("/data");
 
-    private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    /// Errors of a registration to retry: there was no controller, or the image of this node is older than its
-    /// last process.
-    private static final Set<Errors> RETRIABLE_ERRORS =
-            Set.of(Errors.NOT_CONTROLLER, Errors.REQUEST_TIMED_OUT, Errors.STALE_BROKER_EPOCH);
-
     private final Host host;
     private final SplittableRandom random;
     private final NodeSettings settings;
     private SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
+    private boolean mayDiverge;
     private NodeRoles roles = NodeRoles.COMBINED;
     private ClusterLevel maxLevel = ClusterLevel.NEWEST;
     private @Nullable RunningProcess runningProcess;
@@ -101,7 +92,7 @@ final class ClusterNode {
         this.savedPeerAddresses = host == first ? "" : first.number() + " " + clusterAddress(first) + "\n";
     }
 
-    private static HostPort clusterAddress(Host host) {
+    static HostPort clusterAddress(Host host) {
         var address = host.address(CLUSTER_PORT);
         return new HostPort(address.getAddress().getHostAddress(), address.getPort());
     }
@@ -136,6 +127,29 @@ final class ClusterNode {
         this.voterStorage = voterStorage;
     }
 
+    /// All that a node has on its volumes.
+    record Snapshot(SimDisk disk, SimVoterStorage voter, String peerAddresses) {}
+
+    /// A process may be running.
+    Snapshot snapshot() {
+        return new Snapshot(host.disk().snapshot(), voterStorage.copy(), savedPeerAddresses);
+    }
+
+    /// Sets back what the simulator keeps beside the main volume. No process may be running.
+    void restoreMetadata(Snapshot snapshot) {
+        voterStorage = host.simulation().raft().rollBackTo(snapshot.voter());
+        savedPeerAddresses = snapshot.peerAddresses();
+    }
+
+    /// From now on it is no violation if the quorum has lost metadata of this node.
+    void allowDivergence() {
+        mayDiverge = true;
+    }
+
+    boolean mayDiverge() {
+        return mayDiverge;
+    }
+
     /// The running process, even if it is still starting; null if there is none.
     @Nullable
     RunningProcess runningProcess() {
@@ -151,7 +165,7 @@ final class ClusterNode {
         try {
             var started = new RunningProcess(process);
             runningProcess = started;
-            started.register();
+            started.registration.start(started::startBroker);
         } catch (SimCrash e) {
             host.onCrash();
         } catch (IOException e) {
@@ -160,7 +174,7 @@ final class ClusterNode {
     }
 
     /// The process cannot start or continue. The only valid reason is its disk.
-    private void onFailure(IOException cause) {
+    void onFailure(IOException cause) {
         if (!host.isFull() && !host.hasDiskFailed())
             throw new InvariantViolation(
                     "R1", "node %d fails although its disk is healthy: %s".formatted(id(), cause), cause);
@@ -209,12 +223,14 @@ final class ClusterNode {
         private final HostProcess process;
         private final Loop mainLoop;
         private final LogDirectories logDirectories;
+        private final RecoveryFiles files;
         private final Uuid incarnation;
         private final DeferredFrameHandler replicationHandler = new DeferredFrameHandler();
         private final PeerServer peerServer;
         private final RpcChannelFactory channelFactory;
         private final PeerAddresses peerAddresses;
         private final Quorum quorum;
+        private final SimRegistration registration;
         private @Nullable SimObjectStore objectStore;
         private @Nullable BrokerRuntime brokerRuntime;
         private boolean isReady;
@@ -235,6 +251,8 @@ final class ClusterNode {
                             dir.equals(DATA_DIR) ? process.fileIoExecutor() : process.secondFileIoExecutor(),
                             this::newId,
                             limits));
+            this.files = RecoveryFiles.read(
+                    host.disk(), DATA_DIR, new NodeIdentity(host.simulation().clusterId(), id()));
             this.peerAddresses = new PeerAddresses(id(), savedPeerAddresses, text -> savedPeerAddresses = text);
             var self = new PeerIdentity(id(), host.simulation().clusterId(), clusterAddress(host), maxLevel.number());
             this.peerServer = new PeerServer(settings.key(), () -> self, replicationHandler, peerAddresses::update);
@@ -244,7 +262,11 @@ final class ClusterNode {
                     id(),
                     host.simulation().clusterId(),
                     id() == 1,
-                    voterStorage.openFor(host.simulation().raft(), process),
+                    voterStorage.openFor(
+                            host.simulation().raft(),
+                            process,
+                            ConfigValues.of(settings.layers().startup()).get(ServerSettings.RESTART_WAIT),
+                            this::sendRaftMessage),
                     channelFactory,
                     peerServer,
                     peerAddresses,
@@ -252,17 +274,25 @@ final class ClusterNode {
             this.quorum = Quorum.open(quorumContext, new Controller(settings.configSchema()), mainLoop, host.clock());
             host.simulation().network().listen(process, CLUSTER_PORT, PeerAddresses.LISTENER, peerServer);
             compareImagesAfter(0);
-            var _ = quorum.diverged()
-                    .thenRun(() -> mainLoop.execute(() -> {
-                        throw new InvariantViolation(
-                                "M3", "node %d finds that its metadata has diverged".formatted(id()));
-                    }));
+            this.registration = new SimRegistration(ClusterNode.this, this, files);
+        }
+
+        private void sendRaftMessage(int node) {
+            mainLoop.execute(() -> {
+                var channel = channelFactory.open(node, () -> peerAddresses.addressOf(node), "raft", mainLoop);
+                channel.send(PeerApi.RAFT, ByteBuffer.allocate(0), Duration.ofSeconds(1))
+                        .thenAccept(_ -> channel.close());
+            });
+        }
+
+        SimRegistration registration() {
+            return registration;
         }
 
         /// Compares every cluster image of this node with those of other nodes at the same index.
         private void compareImagesAfter(long index) {
             quorum.imageAfter(index, mainLoop).thenAccept(image -> {
-                host.simulation().imageChecker().compare(id(), image.index(), image.hash());
+                host.simulation().imageChecker(image.properties().forkId()).compare(id(), image.index(), image.hash());
                 compareImagesAfter(image.index());
             });
         }
@@ -300,80 +330,6 @@ final class ClusterNode {
         /// Whether it accepts client connections.
         boolean isReady() {
             return isReady;
-        }
-
-        /// Registers this process with the controller, and retries until that succeeds.
-        private void register() {
-            var kafkaAddress = host.address(KAFKA_PORT);
-            var peerAddress = clusterAddress(host);
-            var command = new RegisterNode(
-                    id(),
-                    incarnation,
-                    logDirectories.main().directoryId(),
-                    Host.rack(id()),
-                    List.of(
-                            new Endpoint(
-                                    KAFKA_LISTENER,
-                                    kafkaAddress.getAddress().getHostAddress(),
-                                    kafkaAddress.getPort(),
-                                    KAFKA_LISTENER),
-                            new Endpoint(
-                                    PeerAddresses.LISTENER, peerAddress.host(), peerAddress.port(), KAFKA_LISTENER)),
-                    logDirectories.hasLostNothing());
-            var withRoles = roles == NodeRoles.COMBINED ? command : command.withRoles(roles);
-            mainLoop.execute(() -> quorum.submit(withRoles.replacingNodeIn(quorum.image()), mainLoop)
-                    .thenAccept(response -> {
-                        if (response instanceof ControllerResponse.Refused refused) onRefused(refused);
-                        else onRegistered();
-                    }));
-        }
-
-        /// Retries some errors. On any other error the product exits. There are two valid cases: a node with a new
-        /// disk, while the replicas on its previous disk are still needed, and a node that was removed. If
-        /// another node is refused as removed, it never becomes ready, and the cluster does not recover.
-        private void onRefused(ControllerResponse.Refused response) {
-            var code = response.code();
-            if (RETRIABLE_ERRORS.contains(code)) mainLoop.schedule(RETRY_DELAY_NS, this::register);
-            else if (code == Errors.DUPLICATE_BROKER_REGISTRATION && host.diskCount() > 1) scheduleKill();
-            else if (code == Errors.INVALID_REGISTRATION) scheduleKill();
-            else throw new InvariantViolation("L3", "node %d cannot register: %s".formatted(id(), response));
-        }
-
-        /// Kills the process in a separate event, after the current iteration of the loop.
-        private void scheduleKill() {
-            process.eventQueue().schedule(0, () -> {
-                if (!process.hasEnded()) host.kill();
-            });
-        }
-
-        private void onRegistered() {
-            quorum.peers().startHeartbeats(incarnation, logDirectories::status);
-            try {
-                logDirectories.onRegistered();
-            } catch (IOException e) {
-                onFailure(e);
-                return;
-            }
-            reportLoss();
-        }
-
-        /// Reports the replicas of a missing disk, until that succeeds, and starts the broker.
-        private void reportLoss() {
-            var lost = logDirectories.lostPartitions();
-            if (lost.isEmpty()) {
-                startBroker();
-                return;
-            }
-            quorum.submit(new ReportLostReplicas(id(), incarnation, lost), mainLoop)
-                    .thenAccept(response -> {
-                        try {
-                            if (response instanceof ControllerResponse.IsrAltered)
-                                logDirectories.onLossReported(lost, Map.of());
-                            mainLoop.schedule(RETRY_DELAY_NS, this::reportLoss);
-                        } catch (IOException e) {
-                            onFailure(e);
-                        }
-                    });
         }
 
         private void startBroker() {

@@ -57,7 +57,11 @@ public enum ClusterScenario {
     LARGE,
 
     /// One node has a lasting fault of its disk or its links, and writes must go on. There are no other faults.
-    SICKNESS;
+    SICKNESS,
+
+    /// The disks of one node, of the voters or of all nodes go back to snapshots while clients run, with their Raft
+    /// logs. One to four nodes, some with an object store or a link.
+    ROLLBACKS;
 
     /// The name on the command line.
     public String option() {

@@ -92,6 +92,7 @@ final class ControlledShutdown {
 
     private void closeQuorum() {
         runOnMainThread(() -> {
+            runningProcess.registration().close();
             runningProcess.quorum().close();
             process.host().simulation().network().stopListening(process, ClusterNode.CLUSTER_PORT);
             runOnMainThread(this::closeLogDirectory);

@@ -17,6 +17,7 @@ import io.millrace.sim.workload.Timers;
 import io.millrace.tiering.TieringRuntime;
 import io.millrace.tiering.access.TieringConfig;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,10 +49,21 @@ public final class Site {
     /// A site with an object store of its own, to which all topics are tiered.
     public static Site tiered(
             SimulationContext simulation, int size, int loops, Map<String, String> settings, SplittableRandom random) {
+        return tiered(new SimBucket(), simulation, size, loops, settings, random);
+    }
+
+    /// The same with this empty bucket.
+    public static Site tiered(
+            SimBucket bucket,
+            SimulationContext simulation,
+            int size,
+            int loops,
+            Map<String, String> settings,
+            SplittableRandom random) {
         var spec = TieringSpec.draw(random);
         var all = new TreeMap<>(spec.settings());
         all.putAll(settings);
-        return new Site(simulation, size, loops, all, new NodeSettings.Store(new SimBucket(), spec.config()), random);
+        return new Site(simulation, size, loops, all, new NodeSettings.Store(bucket, spec.config()), random);
     }
 
     /// A site whose topics are tiered to a bucket that other sites may have used.
@@ -128,6 +140,27 @@ public final class Site {
                 .map(ClusterNode.RunningProcess::brokerRuntime)
                 .map(BrokerRuntime::tiering)
                 .orElseThrow();
+    }
+
+    /// Takes a snapshot of a node, with its Raft log. The result ends its process, and restores the snapshot.
+    public Runnable snapshot(int id) {
+        var node = nodes.get(id - 1);
+        var snapshot = node.snapshot();
+        return () -> {
+            nodes.forEach(ClusterNode::allowDivergence);
+            node.host().restoreDisk(List.of(ClusterNode.DATA_DIR), snapshot.disk());
+            node.restoreMetadata(snapshot);
+        };
+    }
+
+    /// Begins the controlled shutdown of a node.
+    public void shutDown(int id) {
+        nodes.get(id - 1).shutDown();
+    }
+
+    /// All files of a node.
+    public List<Path> files(int id) {
+        return host(id).disk().filesBelow(ClusterNode.DATA_DIR);
     }
 
     /// Starts a node, unless it runs.

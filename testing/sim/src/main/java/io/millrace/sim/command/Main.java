@@ -43,6 +43,7 @@ public final class Main {
                          thirty nodes balance themselves (large), one node is slow or hard to reach (sickness),
                          a streams group with standby and warm-up tasks processes the records (streams),
                          clusters come back from their object store after disasters (restores),
+                         disks go back to snapshots, with their metadata, while clients run (rollbacks),
                          tombstones, producers, offsets and tokens expire within seconds (expiry), all topics are
                          tiered to an object store that fails and lies (tiering), or two clusters hand topics over by a
                          link, and back (links). With --seeds also several, separated by commas, or all.

@@ -1,6 +1,8 @@
 package io.millrace.sim.host;
 
 import io.millrace.model.Promise;
+import io.millrace.quorum.DivergedLogException;
+import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.MetadataLog;
 import io.millrace.sim.InvariantViolation;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The simulated [MetadataLog] of one process: its view of the quorum, which may be outdated, and how far it has
@@ -29,6 +32,8 @@ final class SimMetadataLog implements MetadataLog {
     private final HostProcess process;
     private final SimVoterStorage storage;
     private final boolean createsCluster;
+    private final FirstElection firstElection;
+    private final IntConsumer messages;
     private @Nullable Reader reader;
 
     /// The latest term in which this process was the leader; it may have ended.
@@ -45,9 +50,18 @@ final class SimMetadataLog implements MetadataLog {
     private long electionDueNs;
     private boolean isApplyScheduled;
     private boolean hasFailed;
+    private boolean hasDiverged;
     private boolean isClosed;
 
-    SimMetadataLog(SimRaft raft, HostProcess process, SimVoterStorage storage, boolean createsCluster) {
+    SimMetadataLog(
+            SimRaft raft,
+            HostProcess process,
+            SimVoterStorage storage,
+            boolean createsCluster,
+            FirstElection firstElection,
+            IntConsumer messages) {
+        this.firstElection = firstElection;
+        this.messages = messages;
         this.raft = raft;
         this.process = process;
         this.storage = storage;
@@ -60,6 +74,31 @@ final class SimMetadataLog implements MetadataLog {
 
     SimVoterStorage storage() {
         return storage;
+    }
+
+    RaftBranch branch() {
+        return raft.branchOf(storage);
+    }
+
+    long lastTerm() {
+        return branch().termAt(storage.endIndex());
+    }
+
+    boolean isOnlyVoter() {
+        return branch().voters.equals(List.of(node()));
+    }
+
+    boolean hasCommittedAsLeader() {
+        return reportedTerm != null;
+    }
+
+    /// The next message finds that this log has diverged.
+    void markDiverged() {
+        hasDiverged = true;
+    }
+
+    void sendMessageTo(int node) {
+        if (isRunning()) messages.accept(node);
     }
 
     /// The commit index that this voter knows.
@@ -151,9 +190,12 @@ final class SimMetadataLog implements MetadataLog {
         return leaderTerm() != null || nowNs() - lastContactNs < TimeUnit.MILLISECONDS.toNanos(MIN_ELECTION_TIMEOUT_MS);
     }
 
-    /// Whether it has led or followed since its start.
-    boolean hasHadLeader() {
-        return leaderTerm != null || lastContactNs != 0;
+    /// What this candidate does with the votes of a majority.
+    FirstElection.Decision decideElection(int votes, long term) {
+        boolean hasHadLeader = leaderTerm != null || lastContactNs != 0;
+        return hasHadLeader
+                ? FirstElection.Decision.ELECT
+                : firstElection.onVotes(votes, branch().voters.size(), lastTerm(), term, nowNs());
     }
 
     /// Learns of a term. If it is later than its own, the voter steps down.
@@ -191,10 +233,11 @@ final class SimMetadataLog implements MetadataLog {
     /// Learns the commit index from a leader.
     void onCommitIndex(long index) {
         for (long next = commitIndex + 1; next <= index; next++) {
-            var entry = raft.entry(next);
+            var entry = branch().entry(next);
             if (!entry.isData()) storage.setVoters(entry.voters());
         }
         commitIndex = Math.max(commitIndex, index);
+        storage.markCommitted(index);
         scheduleApply();
     }
 
@@ -234,7 +277,7 @@ final class SimMetadataLog implements MetadataLog {
 
     private void applyCommitted(Reader reader) {
         while (appliedIndex < commitIndex) {
-            var entry = raft.entry(++appliedIndex);
+            var entry = branch().entry(++appliedIndex);
             if (entry.isData()) reader.apply(appliedIndex, entry.bytes().array());
             if (leaderTerm == null) continue;
             if (appliedIndex == leaderTerm.firstIndex()) notifyLeading(leaderTerm, reader);
@@ -324,10 +367,11 @@ final class SimMetadataLog implements MetadataLog {
         return new VoterStatus(node, -1, current == null ? Long.MAX_VALUE : current.contactAgeMs(node, nowNs()));
     }
 
-    /// Simulated voters exchange no messages; see [SimRaft].
+    /// Only voters of different branches exchange messages; see [SimRaft].
     @Override
     public ByteBuffer handleMessage(ByteBuffer message) throws IOException {
-        throw new IOException("simulated voters exchange no messages");
+        if (hasDiverged) throw new DivergedLogException("the leader lacks committed entries");
+        return message;
     }
 
     @Override

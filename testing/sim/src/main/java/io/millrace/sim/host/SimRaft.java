@@ -1,10 +1,11 @@
 package io.millrace.sim.host;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.OfflineMetadataLog;
 import io.millrace.quorum.SkippedTerms;
 import io.millrace.sim.InvariantViolation;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +13,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /// The simulated Raft quorum of the metadata log. It replaces the protocol, and gives the same guarantees.
 ///
-/// All committed entries are in one list, and only the leader of the latest term can add to it. Everything else
+/// Committed entries are in a [RaftBranch], to which only the leader of its latest term can add. Everything else
 /// behaves as with real voters: they learn of terms and commits late, by messages, and do not vote for a candidate
 /// whose log is shorter than theirs.
 ///
@@ -34,12 +34,9 @@ public final class SimRaft {
 
     private final SimulationContext simulation;
     private final RandomGenerator random;
-    private final List<RaftEntry> committed = new ArrayList<>();
+
     private final Map<Integer, SimMetadataLog> openLogs = new TreeMap<>();
-    private final StateChecker stateChecker = new StateChecker("M3", "what was read of the log");
-    private List<Integer> voters = List.of();
-    private @Nullable LeaderTerm latestLeader;
-    private long term;
+    private RaftBranch root = new RaftBranch();
     private long tickCount;
 
     SimRaft(SimulationContext simulation, RandomGenerator random) {
@@ -50,55 +47,67 @@ public final class SimRaft {
 
     /// The committed entries at one moment. The state of each voter is in its [SimVoterStorage].
     public static final class Snapshot {
-        private final List<RaftEntry> entries;
-        private final List<Integer> voters;
-        private final long term;
+        private final RaftBranch branch;
 
-        private Snapshot(List<RaftEntry> entries, List<Integer> voters, long term) {
-            this.entries = List.copyOf(entries);
-            this.voters = voters;
-            this.term = term;
+        private Snapshot(RaftBranch original) {
+            branch = original.upTo(original.endIndex());
+            branch.term = original.term;
         }
 
         /// A new log that has an image, and node 1 as its voter; see [SimVoterStorage#ofNewLog].
         public static Snapshot of(ClusterImage image) {
-            return new Snapshot(List.of(RaftEntry.data(OfflineMetadataLog.firstEntry(image))), List.of(1), 1);
+            var branch = new RaftBranch();
+            branch.commit(1, RaftEntry.data(OfflineMetadataLog.firstEntry(image)));
+            return new Snapshot(branch);
         }
     }
 
     public Snapshot snapshot() {
-        return new Snapshot(committed, voters, term);
+        return new Snapshot(root);
     }
 
     /// Before any node starts.
     public void restore(Snapshot snapshot) {
-        committed.addAll(snapshot.entries);
-        voters = snapshot.voters;
-        term = snapshot.term;
+        root = new Snapshot(snapshot.branch).branch;
     }
 
     /// Whether the node has won the latest election.
     public boolean isLatestLeader(int node) {
-        return latestLeader != null && latestLeader.log().node() == node;
+        return root.latestLeader != null && root.latestLeader.log().node() == node;
     }
 
-    /// The committed entry at `index`, from 1.
-    RaftEntry entry(long index) {
-        return committed.get((int) index - 1);
+    /// What a voter has after its disk was set back to a copy. No process may be running there.
+    public SimVoterStorage rollBackTo(SimVoterStorage copy) {
+        var restored = copy.copy();
+        restored.moveTo(branchOf(copy).upTo(copy.endIndex()), copy.endIndex());
+        return restored;
     }
 
-    private void commit(RaftEntry entry) {
-        committed.add(entry);
-        if (!entry.isData()) voters = entry.voters();
+    /// The metadata at the end of the log of a voter.
+    public ClusterImage imageOf(SimVoterStorage storage) throws IOException {
+        var branch = branchOf(storage);
+        return OfflineMetadataLog.read(reader -> {
+                    for (long index = 1; index <= storage.endIndex(); index++)
+                        if (branch.entry(index).isData())
+                            reader.apply(index, branch.entry(index).bytes().array());
+                    return branch.termAt(storage.endIndex());
+                })
+                .image();
+    }
+
+    RaftBranch branchOf(SimVoterStorage storage) {
+        return Objects.requireNonNullElse(storage.branch(), root);
     }
 
     /// A node has opened its log. The first one creates the cluster.
     void onOpened(SimMetadataLog log) {
         openLogs.put(log.node(), log);
-        if (committed.isEmpty() && voters.isEmpty()) voters = log.storage().voters();
+        var branch = log.branch();
+        if (branch.endIndex() == 0 && branch.voters.isEmpty())
+            branch.voters = log.storage().voters();
         boolean createsCluster =
                 log.storage().endIndex() == 0 && !log.storage().voters().isEmpty();
-        if (createsCluster && !voters.equals(log.storage().voters()))
+        if (createsCluster && !branch.voters.equals(log.storage().voters()))
             throw new InvariantViolation(
                     "M4", "node %d creates a second cluster with the same id".formatted(log.node()));
     }
@@ -110,7 +119,7 @@ public final class SimRaft {
     /// Checks that all nodes have the same state at `index`, whether they applied all entries or loaded a
     /// snapshot.
     void checkState(SimMetadataLog log, long index, byte[] snapshot) {
-        stateChecker.compare(log.node(), index, Arrays.hashCode(snapshot));
+        log.branch().stateChecker.compare(log.node(), index, Arrays.hashCode(snapshot));
     }
 
     /// Whether this voter and `node` run and can communicate.
@@ -128,16 +137,25 @@ public final class SimRaft {
                 .map(openLogs::get)
                 .filter(Objects::nonNull)
                 .filter(log -> log.storage().term() <= leader.term() && log.canSync())
+                .filter(log -> canFollow(log, leader.log()))
                 .toList();
+    }
+
+    /// Not if the leader lacks entries that the voter has applied, or if the voter elects itself.
+    private static boolean canFollow(SimMetadataLog log, SimMetadataLog leader) {
+        return log.branch() == leader.branch()
+                || (!log.isOnlyVoter()
+                        && log.storage().appliedIndex() <= log.branch().commonIndex(leader.branch()));
     }
 
     /// Commits the leader's entries after the round trip to the other voters.
     void scheduleCommit(LeaderTerm leader) {
         long sentNs = simulation.eventQueue().nowNs();
         simulation.eventQueue().schedule(simulation.network().latencyNs(), () -> {
-            if (leader == latestLeader
+            var branch = leader.log().branch();
+            if (leader == branch.latestLeader
                     && !leader.hasEnded()
-                    && voters.stream().anyMatch(node -> canSendTo(leader, node))) leader.onReplicated();
+                    && branch.voters.stream().anyMatch(node -> canSendTo(leader, node))) leader.onReplicated();
             simulation
                     .eventQueue()
                     .schedule(
@@ -148,6 +166,7 @@ public final class SimRaft {
 
     /// What slow disks and links add to a commit. It waits for the disk of the leader, and for the quickest majority.
     private long extraCommitNs(SimMetadataLog leader) {
+        var voters = leader.branch().voters;
         long majorityNs = openLogs.values().stream()
                 .filter(log -> voters.contains(log.node()))
                 .mapToLong(log -> log.host().speed().syncDelayNs()
@@ -171,15 +190,18 @@ public final class SimRaft {
 
     /// Commits the leader's entries, as long as a majority follows it.
     private void commitEntries(LeaderTerm leader, long sentNs) {
-        if (leader != latestLeader || leader.hasEnded() || leader.log().host().isDiskHanging()) return;
+        var branch = leader.log().branch();
+        if (leader != branch.latestLeader
+                || leader.hasEnded()
+                || leader.log().host().isDiskHanging()) return;
         for (var next = leader.firstUncommitted(); next != null; next = leader.firstUncommitted()) {
-            if (!hasMajority(leader, voters) || !(next.isData() || hasMajority(leader, next.voters()))) break;
-            commit(next);
-            leader.onCommitted(committed.size());
-            leader.log().storage().extendTo(committed.size());
-            leader.log().onCommitIndex(committed.size());
+            if (!hasMajority(leader, branch.voters) || !(next.isData() || hasMajority(leader, next.voters()))) break;
+            branch.commit(leader.term(), next);
+            leader.onCommitted(branch.endIndex());
+            leader.log().storage().extendTo(branch.endIndex());
+            leader.log().onCommitIndex(branch.endIndex());
         }
-        for (var log : followers(leader, voters)) {
+        for (var log : followers(leader, branch.voters)) {
             if (log == leader.log()) continue;
             log.onLeaderMessage(leader);
             replicate(log, leader);
@@ -193,6 +215,8 @@ public final class SimRaft {
 
     private void replicate(SimMetadataLog log, LeaderTerm leader) {
         var source = leader.log().storage();
+        var branch = leader.log().branch();
+        if (log.branch() != branch) log.storage().moveTo(branch, log.branch().commonIndex(branch));
         if (log.storage().endIndex() < source.snapshotIndex()) {
             simulation.trace(() -> "node %d installs a snapshot of the metadata log".formatted(log.node()));
             log.installSnapshot(source);
@@ -214,7 +238,8 @@ public final class SimRaft {
             log.fail("the disk is full or has failed");
         } else if (leader == null) {
             if (log.isElectionDue()) runElection(log, false);
-        } else if (!voters.contains(log.node()) && !log.storage().voters().contains(log.node())) {
+        } else if (!log.branch().voters.contains(log.node())
+                && !log.storage().voters().contains(log.node())) {
             // it has committed a change of the voters that its predecessor proposed
             log.stepDown("it is not a voter any more");
         } else if (leader.hasLostMajority(
@@ -245,7 +270,16 @@ public final class SimRaft {
 
     /// Handles a heartbeat. Returns false if the voter does not run or knows a later term.
     private boolean handleHeartbeat(SimMetadataLog log, LeaderTerm leader) {
-        if (!log.isRunning() || !log.canSync() || log.storage().term() > leader.term()) return false;
+        if (!log.isRunning() || !log.canSync()) return false;
+        boolean hasLaterTerm = log.storage().term() > leader.term();
+        if (!canFollow(log, leader.log())) {
+            if (log.isOnlyVoter() ? log.hasCommittedAsLeader() : !hasLaterTerm) {
+                log.markDiverged();
+                leader.log().sendMessageTo(log.node());
+            }
+            return false;
+        }
+        if (hasLaterTerm) return false;
         log.onLeaderMessage(leader);
         replicate(log, leader);
         log.onCommitIndex(leader.log().commitIndex());
@@ -270,7 +304,7 @@ public final class SimRaft {
     ///
     /// @param nodes one of these, if possible
     void transferLeadership(LeaderTerm leader, List<Integer> nodes) {
-        var candidates = followers(leader, voters).stream()
+        var candidates = followers(leader, leader.log().branch().voters).stream()
                 .filter(log -> log != leader.log() && nodes.contains(log.node()))
                 .toList();
         if (!candidates.isEmpty()) runElection(candidates.get(random.nextInt(candidates.size())), true);
@@ -280,6 +314,7 @@ public final class SimRaft {
     ///                      recently do not vote
     private void runElection(SimMetadataLog log, boolean leaderHasLeft) {
         log.restartElectionTimer();
+        var voters = log.branch().voters;
         if (!voters.contains(log.node()) || !log.canSync()) return;
         var supporters = voters.stream()
                 .filter(node -> areConnected(log, node))
@@ -287,11 +322,28 @@ public final class SimRaft {
                 .filter(Objects::nonNull)
                 .filter(voter -> voter == log || leaderHasLeft || !voter.hasLiveLeader())
                 .filter(SimMetadataLog::canSync)
-                .filter(voter -> voter.storage().endIndex() <= log.storage().endIndex())
+                .filter(voter -> supports(voter, log))
                 .toList();
         if (supporters.size() <= voters.size() / 2) return;
-        term++;
-        if (!log.hasHadLeader() && supporters.size() < voters.size()) term = SkippedTerms.after(term, 0);
+        long known = Math.max(
+                log.branch().term,
+                supporters.stream()
+                        .mapToLong(voter -> voter.storage().term())
+                        .max()
+                        .orElseThrow());
+        var decision = log.decideElection(supporters.size(), known);
+        if (decision == FirstElection.Decision.WAIT) return;
+        long term = 1
+                + (decision == FirstElection.Decision.SKIP_TERMS
+                        ? SkippedTerms.after(known, log.host().clock().wallMs())
+                        : known);
+        // with a disk that has gone back, a majority may lack committed entries
+        if (supporters.stream().anyMatch(voter -> voter.branch() != log.branch()))
+            log.storage()
+                    .moveTo(
+                            log.branch().upTo(log.storage().endIndex()),
+                            log.storage().endIndex());
+        log.branch().term = term;
         boolean isSplit = !leaderHasLeft && voters.size() > 1 && random.nextInt(RARE_EVENT_ONE_IN) == 0;
         if (isSplit) {
             simulation.trace(() -> "votes are split, and the metadata log has no leader in term " + term);
@@ -301,11 +353,23 @@ public final class SimRaft {
         }
     }
 
+    private static boolean supports(SimMetadataLog voter, SimMetadataLog candidate) {
+        if (voter.branch() != candidate.branch()) {
+            if (voter.isOnlyVoter()) {
+                candidate.sendMessageTo(voter.node());
+                return false;
+            }
+            if (voter.lastTerm() != candidate.lastTerm()) return voter.lastTerm() < candidate.lastTerm();
+        }
+        return voter.storage().endIndex() <= candidate.storage().endIndex();
+    }
+
     private void makeLeader(SimMetadataLog log, List<SimMetadataLog> supporters) {
+        var branch = log.branch();
         commitSurvivingEntries(log);
-        log.storage().extendTo(committed.size());
-        var leader = new LeaderTerm(log, term, simulation.eventQueue().nowNs(), voters);
-        latestLeader = leader;
+        log.storage().extendTo(branch.endIndex());
+        var leader = new LeaderTerm(log, branch.term, simulation.eventQueue().nowNs(), branch.voters);
+        branch.latestLeader = leader;
         log.onElected(leader);
         for (var voter : supporters) if (voter != log) voter.onLeaderMessage(leader);
         simulation.trace(() -> "node %d leads the metadata log in term %d".formatted(log.node(), leader.term()));
@@ -315,11 +379,11 @@ public final class SimRaft {
     /// Commits those uncommitted entries of the previous leader that have reached the log of the new one: a random
     /// number, or all if both are the same process.
     private void commitSurvivingEntries(SimMetadataLog next) {
-        var previous = latestLeader;
+        var previous = next.branch().latestLeader;
         if (previous == null) return;
         var uncommitted = previous.uncommitted();
         int maxCount = previous.log().node() == next.node() ? uncommitted.size() : previous.replicatedCount();
         int count = previous.log() == next ? uncommitted.size() : random.nextInt(maxCount + 1);
-        uncommitted.subList(0, count).forEach(this::commit);
+        uncommitted.subList(0, count).forEach(entry -> next.branch().commit(previous.term(), entry));
     }
 }

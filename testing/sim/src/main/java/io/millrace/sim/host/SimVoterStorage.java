@@ -1,10 +1,13 @@
 package io.millrace.sim.host;
 
+import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.MetadataLog;
 import io.millrace.quorum.RaftTransport;
 import io.millrace.quorum.VoterStorage;
-import io.millrace.sim.InvariantViolation;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The Raft state that a voter keeps across restarts: term, log end, voter set and latest snapshot. Entries before
 /// the snapshot are deleted.
@@ -20,6 +23,11 @@ public final class SimVoterStorage {
     private boolean hasLog;
     private long term;
     private long endIndex;
+    private long appliedIndex;
+
+    /// Null for the first branch of the site.
+    private @Nullable RaftBranch branch;
+
     private List<Integer> voters = List.of();
     private long snapshotIndex;
     private byte[] snapshot = new byte[0];
@@ -39,6 +47,8 @@ public final class SimVoterStorage {
         copy.installSnapshot(this);
         copy.hasLog = hasLog;
         copy.term = term;
+        copy.branch = branch;
+        copy.appliedIndex = appliedIndex;
         copy.endIndex = endIndex;
         return copy;
     }
@@ -57,12 +67,36 @@ public final class SimVoterStorage {
         return endIndex;
     }
 
+    public boolean isEmpty() {
+        return endIndex == 0;
+    }
+
+    /// The last entry that it has known to be committed.
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    void markCommitted(long index) {
+        appliedIndex = Math.max(appliedIndex, index);
+    }
+
+    @Nullable
+    RaftBranch branch() {
+        return branch;
+    }
+
+    /// Truncates the log after `commonIndex`, and continues it with the entries of another branch.
+    void moveTo(RaftBranch other, long commonIndex) {
+        branch = other;
+        endIndex = Math.min(endIndex, commonIndex);
+    }
+
     void extendTo(long index) {
         endIndex = Math.max(endIndex, index);
     }
 
     /// The voter set, as far as this voter knows it.
-    List<Integer> voters() {
+    public List<Integer> voters() {
         return voters;
     }
 
@@ -96,10 +130,14 @@ public final class SimVoterStorage {
         snapshotIndex = other.snapshotIndex;
         voters = other.voters;
         extendTo(snapshotIndex);
+        markCommitted(snapshotIndex);
     }
 
     /// This storage as a process uses it, with the file threads of the process.
-    public VoterStorage openFor(SimRaft raft, HostProcess process) {
+    ///
+    /// @param restartWait for absent voters
+    /// @param messages    sends an empty Raft message to a node, through the product
+    public VoterStorage openFor(SimRaft raft, HostProcess process, Duration restartWait, IntConsumer messages) {
         return new VoterStorage() {
             @Override
             public boolean hasLog() {
@@ -114,7 +152,8 @@ public final class SimVoterStorage {
             @Override
             public MetadataLog createLog(boolean createsCluster, RaftTransport transport) {
                 hasLog = true;
-                return new SimMetadataLog(raft, process, SimVoterStorage.this, createsCluster);
+                return new SimMetadataLog(
+                        raft, process, SimVoterStorage.this, createsCluster, new FirstElection(restartWait), messages);
             }
 
             @Override
@@ -122,6 +161,7 @@ public final class SimVoterStorage {
                 hasLog = false;
                 term = 0;
                 endIndex = 0;
+                appliedIndex = 0;
                 voters = List.of();
                 snapshotIndex = 0;
                 snapshot = new byte[0];
@@ -129,8 +169,9 @@ public final class SimVoterStorage {
 
             @Override
             public void setLogAside() {
-                throw new InvariantViolation(
-                        "M3", "a metadata log has diverged, although simulated voters forget nothing");
+                deleteLog();
+                hasLog = true;
+                branch = new RaftBranch();
             }
 
             @Override

@@ -1,5 +1,7 @@
 package io.millrace.sim.host;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,7 +21,7 @@ public final class SimulationContext {
     private final int site;
     private final HostNetwork network;
     private final SimRaft raft;
-    private final StateChecker imageChecker = new StateChecker("M2", "the cluster's image");
+    private final Map<Long, StateChecker> imageCheckers = new HashMap<>();
     private final boolean hasReliablePower;
     private final boolean hasReliableDisks;
     private final short firstProducerEpoch;
@@ -103,9 +105,9 @@ public final class SimulationContext {
         return raft;
     }
 
-    /// Compares the cluster images of all nodes.
-    public StateChecker imageChecker() {
-        return imageChecker;
+    /// Compares the cluster images of all nodes that have the same last fork.
+    public StateChecker imageChecker(long forkId) {
+        return imageCheckers.computeIfAbsent(forkId, _ -> new StateChecker("M2", "the cluster's image"));
     }
 
     /// Whether this run has no power failures.

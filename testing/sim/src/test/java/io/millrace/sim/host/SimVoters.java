@@ -3,6 +3,7 @@ package io.millrace.sim.host;
 import io.millrace.quorum.MetadataLog;
 import io.millrace.quorum.RaftTransport;
 import io.millrace.quorum.VotersEnvironment;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -28,7 +29,8 @@ final class SimVoters implements VotersEnvironment {
     public MetadataLog createLog(int node) {
         var process = processes.computeIfAbsent(node, _ -> new Host(simulation, node, random.split()).startProcess(1));
         var disk = disks.computeIfAbsent(node, _ -> new SimVoterStorage());
-        return disk.openFor(simulation.raft(), process).createLog(node == 1, RaftTransport.NO_PEERS);
+        return disk.openFor(simulation.raft(), process, Duration.ZERO, _ -> {})
+                .createLog(node == 1, RaftTransport.NO_PEERS);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import io.millrace.sim.link.LinkSimulation;
 import io.millrace.sim.restore.RestoreSimulation;
+import io.millrace.sim.rollback.RollbackSimulation;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,12 @@ enum Scenario {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
             new ClusterSimulation(ClusterScenario.SICKNESS, seed, trace).run();
+        }
+    },
+    ROLLBACKS {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new RollbackSimulation(seed, trace).run();
         }
     },
     RESTORES {
