@@ -442,6 +442,8 @@ final class ModuleRules {
         String other = moduleOf(used);
         if (!other.isEmpty()) {
             if (!mayDependOn(module, other)) return module + " must not depend on " + other;
+            if (used.equals(PRODUCT + "metadata/history/EpochGaps")
+                    && !Set.of("metadata", "quorum").contains(module)) return "ask History";
             var exported = EXPORTED.get(other);
             boolean isHidden = exported != null
                     && !module.equals(other)

@@ -13,6 +13,7 @@ import io.millrace.config.GroupSettingRanges;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.OidcSettings;
+import io.millrace.config.OutageSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.ShareGroupSettings;
@@ -49,6 +50,7 @@ class SettingReadersTest {
     private static final List<Class<?>> DEFINITIONS = List.of(
             ServerSettings.class,
             DemotionSettings.class,
+            OutageSettings.class,
             SaslSettings.class,
             AccessSettings.class,
             OidcSettings.class,

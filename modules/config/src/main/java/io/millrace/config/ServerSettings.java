@@ -336,13 +336,6 @@ public final class ServerSettings {
             .differsFromKafka("producers with acks=all wait for it during this time");
 
     /// Not a Kafka setting.
-    public static final ConfigKey<Duration> RESTART_WAIT = ConfigKey.ofMillis(
-                    "election.restart.wait.ms", Duration.ofSeconds(10))
-            .allow(v -> !v.isNegative(), "0 or more milliseconds")
-            .doc("How long an election among restarted voters or replicas waits for the others. Their logs show"
-                    + " whether a disk has returned in an earlier state.");
-
-    /// Not a Kafka setting.
     public static final ConfigKey<Duration> PARTITION_IDLE = ConfigKey.ofMillis(
                     "partition.idle.ms", Duration.ofSeconds(10))
             .allow(v -> v.toMillis() >= -1, "-1, or 0 or more milliseconds")
@@ -435,7 +428,8 @@ public final class ServerSettings {
                             LAG_TIME,
                             LAG_BYTES,
                             PARTITION_IDLE,
-                            RESTART_WAIT,
+                            OutageSettings.RESTART_WAIT,
+                            OutageSettings.RESTORED,
                             CATCH_UP_RATE,
                             FOLLOWER_THROTTLED_RATE,
                             LEADER_THROTTLED_RATE),

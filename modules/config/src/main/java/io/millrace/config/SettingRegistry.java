@@ -215,7 +215,7 @@ public final class SettingRegistry {
         names.add(SaslSettings.KERBEROS_RULES.name());
         names.add(ServerSettings.MAX_CONNECTION_RATE.name());
         names.add(ServerSettings.CATCH_UP_RATE.name());
-        names.add(ServerSettings.RESTART_WAIT.name());
+        names.add(OutageSettings.RESTART_WAIT.name());
         names.add(ServerSettings.FOLLOWER_THROTTLED_RATE.name());
         return InsertionOrdered.copyOf(names);
     }

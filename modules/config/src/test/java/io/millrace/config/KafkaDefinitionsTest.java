@@ -121,6 +121,7 @@ class KafkaDefinitionsTest {
                         "cluster.demotion.enable",
                         "cluster.demotion.probation.ms",
                         "cluster.listen",
+                        "cluster.restored",
                         "cluster.session.timeout.ms",
                         "delegation.token.master.key",
                         "delivery.delay",

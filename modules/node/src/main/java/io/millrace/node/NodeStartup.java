@@ -4,6 +4,7 @@ import io.millrace.broker.UserRequestHandler;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.OutageSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.disk.LocalDisk;
@@ -275,6 +276,7 @@ final class NodeStartup {
         local.files().markRegistered(logDirectories);
         LogDirUsage.warnOfMissingDisks(logDirectories, quorum.image());
         registration.checkReplicas(recoveryFiles, logDirectories);
+        if (config.values().get(OutageSettings.RESTORED)) registration.reportRestore(clock.wallMs());
         resources.push(new MetadataCopier(recovery, loops.control(), clock)).start();
         var configs = new EffectiveConfig(config.nodeId(), config.layers());
         ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);

@@ -1,6 +1,6 @@
 package io.millrace.quorum;
 
-import io.millrace.config.ServerSettings;
+import io.millrace.config.OutageSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.LogPosition;
@@ -167,7 +167,7 @@ final class LeaderlessPartitions {
     }
 
     private Duration restartWait(ClusterImage current) {
-        return context.serverValues().apply(current).get(ServerSettings.RESTART_WAIT);
+        return context.serverValues().apply(current).get(OutageSettings.RESTART_WAIT);
     }
 
     private Compared compare(Round round, ClusterImage current, Map<Integer, LogReport> reports, long askedNs) {
@@ -202,7 +202,7 @@ final class LeaderlessPartitions {
                     "partitions without a leader wait for the logs of nodes {}, for up to {} ms ({})",
                     awaited,
                     restartWait(image).toMillis(),
-                    ServerSettings.RESTART_WAIT.name());
+                    OutageSettings.RESTART_WAIT.name());
         awaitedNodes = awaited;
         elect(compared.elections());
     }

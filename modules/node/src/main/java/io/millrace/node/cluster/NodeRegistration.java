@@ -8,6 +8,7 @@ import io.millrace.metadata.controller.NodeCommand;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.LogDirStatus;
@@ -149,13 +150,20 @@ public final class NodeRegistration {
         }
     }
 
+    /// The operator says that all disks are from snapshots.
+    public void reportRestore(long nowMs) throws StartupException, InterruptedException {
+        if (quorum.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS))
+            submitReport(new StoreCommand.SkipIds(nodeId, 0, nowMs));
+        else LOG.warn("cluster.restored takes effect only after `millrace cluster upgrade`");
+    }
+
     private ControllerResponse submitReport(ControllerCommand command) throws StartupException, InterruptedException {
         while (true) {
             var response = submit(command, COMMAND_TIMEOUT);
             if (!(response instanceof Refused(var code, var message))) return response;
             if (code != Errors.NOT_CONTROLLER && code != Errors.REQUEST_TIMED_OUT)
                 throw StartupException.of(
-                        "the controller rejects the report about a log directory: %s (%s)".formatted(message, code));
+                        "the controller rejects the report about the disks: %s (%s)".formatted(message, code));
             Thread.sleep(RETRY_DELAY);
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.node.cluster;
 
 import io.millrace.config.HostPort;
+import io.millrace.config.OutageSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.disk.LocalDisk;
 import io.millrace.metadata.controller.ConfigSchema;
@@ -115,7 +116,7 @@ public final class PeerNetwork implements AutoCloseable {
                             identity.nodeId(),
                             new ElectionTimes(
                                     ServerSettings.electionTimeout(config.values()),
-                                    config.values().get(ServerSettings.RESTART_WAIT))),
+                                    config.values().get(OutageSettings.RESTART_WAIT))),
                     new RpcChannelFactory(loops, key, () -> self),
                     peerServer,
                     peerAddresses,

@@ -3,6 +3,7 @@ package io.millrace.sim.cluster;
 import io.millrace.broker.BrokerContext;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
+import io.millrace.config.OutageSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.DialingConnector;
@@ -265,7 +266,7 @@ final class ClusterNode {
                     voterStorage.openFor(
                             host.simulation().raft(),
                             process,
-                            ConfigValues.of(settings.layers().startup()).get(ServerSettings.RESTART_WAIT),
+                            ConfigValues.of(settings.layers().startup()).get(OutageSettings.RESTART_WAIT),
                             this::sendRaftMessage),
                     channelFactory,
                     peerServer,

@@ -1,6 +1,6 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.config.ServerSettings;
+import io.millrace.config.OutageSettings;
 import io.millrace.sim.host.Host;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 final class DiskRollbacks {
 
     /// Acknowledged records are safe only while elections wait for absent replicas, so they wait to the end.
-    static final Map<String, String> SETTINGS = Map.of(ServerSettings.RESTART_WAIT.name(), "3600000");
+    static final Map<String, String> SETTINGS = Map.of(OutageSettings.RESTART_WAIT.name(), "3600000");
 
     private static final int MAX_INTERVAL_MS = 6_000;
 

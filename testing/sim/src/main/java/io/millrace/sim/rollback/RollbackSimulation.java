@@ -1,6 +1,6 @@
 package io.millrace.sim.rollback;
 
-import io.millrace.config.ServerSettings;
+import io.millrace.config.OutageSettings;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.client.Timeline;
@@ -62,7 +62,7 @@ public final class RollbackSimulation implements Simulation {
         scope = random.nextInt(3) == 0 ? Scope.ONE_NODE : pick(List.of(Scope.values()));
         int size = scope == Scope.FIRST_NODE_BEFORE_GROWTH ? random.nextInt(3, 5) : pick(List.of(1, 2, 2, 3, 3, 3, 4));
         var settings = new TreeMap<>(Timers.dormancy(seed));
-        settings.put(ServerSettings.RESTART_WAIT.name(), "" + RESTART_WAIT_MS);
+        settings.put(OutageSettings.RESTART_WAIT.name(), "" + RESTART_WAIT_MS);
         site = random.nextInt(6) == 0
                 ? Site.tiered(bucket, simulation, size, 1, settings, random.split())
                 : new Site(simulation, size, 1, settings, random.split());
@@ -209,10 +209,9 @@ public final class RollbackSimulation implements Simulation {
         for (var topic : Operator.topics(image))
             if (!stored.areReplicasEqual(topic))
                 throw new InvariantViolation("H4", "replicas in sync differ: " + topic);
-        boolean looksRestored = image.properties().lastLossyFork().isPresent()
-                || nodes.stream()
-                        .flatMap(id -> site.files(id).stream())
-                        .anyMatch(file -> file.toString().contains("-stray"));
+        boolean looksRestored = image.properties().lastLossyFork().isPresent() || hasFile("-stray");
+        if (hasFile("metadata.lost"))
+            throw new InvariantViolation("H7", "the next start would set replicas aside again");
         if (scope == Scope.NOBODY && looksRestored)
             throw new InvariantViolation(
                     "H5",
@@ -224,6 +223,12 @@ public final class RollbackSimulation implements Simulation {
                     () -> Operator.topics(site.image()).stream()
                             .flatMap(topic -> topic.partitions().stream())
                             .allMatch(PartitionState::hasLeader));
+    }
+
+    private boolean hasFile(String part) {
+        return nodes.stream()
+                .flatMap(id -> site.files(id).stream())
+                .anyMatch(file -> file.toString().contains(part));
     }
 
     private <T> T pick(List<T> items) {
