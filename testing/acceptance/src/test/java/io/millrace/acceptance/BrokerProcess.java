@@ -172,9 +172,9 @@ final class BrokerProcess implements AutoCloseable {
         awaitReady();
     }
 
-    /// Starts a stopped node of an earlier release with this build.
-    void upgrade() {
-        kind = new Millrace();
+    /// Starts a stopped node with another release.
+    void restartAs(Millrace release) {
+        kind = release;
         restart();
     }
 

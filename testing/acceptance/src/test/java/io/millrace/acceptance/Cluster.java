@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Several [BrokerProcess]es in one cluster, by their node ids. Topics are created automatically.
 final class Cluster implements AutoCloseable {
@@ -53,11 +54,17 @@ final class Cluster implements AutoCloseable {
         return start(proxies.size(), new Cluster(new Millrace(), settings, proxies));
     }
 
-    private static Cluster start(int size, Cluster cluster) {
+    /// Starts a cluster from the newest backup in the object store of its settings.
+    static Cluster restore(int size, Millrace release, Map<String, String> settings, String url, String owner) {
+        return start(size, new Cluster(release, settings, List.of()), "--restore-from", url, "--take-over", owner);
+    }
+
+    private static Cluster start(int size, Cluster cluster, String... firstOptions) {
         try {
             // Ids follow the order of joining, and a node lets no other join before it has its own id.
             var token = (UUID.randomUUID() + "" + UUID.randomUUID()).replace("-", "");
-            cluster.launch("--token", token, "--new-cluster");
+            cluster.launch(Stream.concat(Stream.of("--token", token, "--new-cluster"), Stream.of(firstOptions))
+                    .toArray(String[]::new));
             while (cluster.nodes.size() < size)
                 cluster.launch(
                         "--token", token, "--join", cluster.nodes.getLast().clusterAddress());

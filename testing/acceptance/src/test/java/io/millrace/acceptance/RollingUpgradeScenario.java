@@ -1,17 +1,23 @@
 package io.millrace.acceptance;
 
 import static io.millrace.acceptance.Millrace.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CliRun;
 import io.millrace.metadata.image.ClusterLevel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Upgrades three nodes of the previous release by the steps of `docs/upgrading.md`, while clients write and read.
+/// That release has restored the cluster from a backup, and a node goes back to it on the way.
 @Tag("full")
 @MillraceOnly("the releases are Millrace's")
 @Weight(3)
@@ -20,9 +26,21 @@ class RollingUpgradeScenario {
     private static final int NODES = 3;
 
     @Test
-    void noRecordFailsOrIsLostRepeatedOrReordered() throws Exception {
-        var previous = Releases.distribution(Releases.PREVIOUS).resolve("bin/millrace");
-        try (var cluster = Cluster.start(NODES, new Millrace(previous), Map.of())) {
+    void noRecordFailsOrIsLostRepeatedOrReordered(@TempDir Path store) throws Exception {
+        var previous = new Millrace(Releases.distribution(Releases.PREVIOUS).resolve("bin/millrace"));
+        var url = "file://" + store;
+        var settings = Map.of("object.store.url", url);
+        try (var lost = BrokerProcess.start(previous, settings, BrokerSetup.Detour.NONE)) {
+            lost.run("topic", "create", "restored");
+            lost.run("produce", "restored", "from the backup");
+            lost.terminate();
+        }
+        try (var cluster = Cluster.restore(
+                NODES,
+                previous,
+                settings,
+                url,
+                Files.readString(store.resolve("cluster")).strip())) {
             var bootstrap = cluster.bootstrap();
             awaitSuccess(
                     bootstrap,
@@ -39,8 +57,15 @@ class RollingUpgradeScenario {
                     cluster.awaitHealthy();
                     cluster.stop(id);
                     traffic.awaitProgress();
-                    cluster.node(id).upgrade();
+                    cluster.node(id).restartAs(new Millrace());
                     // A node of the new release must also lead followers of the previous release.
+                    awaitSuccess(bootstrap, "topic", "elect-leaders");
+                    traffic.awaitProgress();
+                }
+                for (var release : List.of(previous, new Millrace())) {
+                    cluster.awaitHealthy();
+                    cluster.stop(1);
+                    cluster.node(1).restartAs(release);
                     awaitSuccess(bootstrap, "topic", "elect-leaders");
                     traffic.awaitProgress();
                 }
@@ -52,6 +77,8 @@ class RollingUpgradeScenario {
                         () -> api.get("cluster").required("feature_level").asInt() == ClusterLevel.NEWEST.number());
                 traffic.awaitProgress();
                 traffic.finishAndVerify();
+                assertEquals(List.of("from the backup"), cluster.node(1).values("restored"));
+                assertTrue(AllSnapshotsScenario.registerSchema(cluster.node(1), "First") > 10_000);
             }
         }
     }
