@@ -59,6 +59,15 @@ public final class SegmentCheckpoint {
                     epochs.checksum(segment.baseOffset(), segment.endOffset()));
         }
 
+        /// Whether the records and the time index of a closed segment are as they were.
+        public boolean describes(Segment segment) throws IOException {
+            var times = segment.timeIndex();
+            times.loadLastEntry();
+            return sizeBytes == segment.sizeBytes()
+                    && timeEntries == times.count()
+                    && timeChecksum == times.lastEntryChecksum();
+        }
+
         private static Entry parse(String[] fields) {
             long[] numbers = Stream.of(fields).mapToLong(Long::parseLong).toArray();
             return new Entry(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], numbers[6]);

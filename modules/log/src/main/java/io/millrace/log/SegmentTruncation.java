@@ -83,8 +83,8 @@ final class SegmentTruncation {
         var snapshots = new ProducerSnapshots(partitionDir);
         snapshots.deleteUnneeded(List.of(), entries.isEmpty() ? -1 : offset);
         producerStates.restore(entries, offset, partitionDir.clock().monotonicNs());
-        // a segment before the old start offset may have begun there, and its files are gone
-        if (!entries.isEmpty()) snapshots.writeIfMissing(producerStates, offset);
+        // also without producers: in a copy of the directory, it has to replace an earlier snapshot
+        snapshots.writeIfMissing(producerStates, offset);
     }
 
     /// Creates the segment with which the log continues, and syncs its directory.

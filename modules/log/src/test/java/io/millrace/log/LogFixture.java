@@ -46,6 +46,7 @@ public final class LogFixture {
     /// Creates the file executor when the log directory is opened next.
     public Supplier<ManualFileIoExecutor> newWork = ManualFileIoExecutor::new;
 
+    Uuid topicId = TOPIC_ID;
     LogConfig config;
     GroupCommitConfig limits = GroupCommitConfig.DEFAULT;
     Executor loop = Runnable::run;
@@ -107,7 +108,7 @@ public final class LogFixture {
 
     LogOpenResult openLog() {
         var outcome = new AtomicReference<LogOpenResult>();
-        logDirectory().openLog(TOPIC_ID, TOPIC, 0, config, loop, outcome::set);
+        logDirectory().openLog(topicId, TOPIC, 0, config, loop, outcome::set);
         var opened = outcome.get();
         if (opened instanceof LogOpenResult.Ready(var ready)) log = ready;
         return opened;

@@ -89,6 +89,11 @@ public final class PartitionMetadataFile {
         for (int i = 0; i < expected.length; i++) if (i >= found.limit() || found.get(i) != expected[i]) differences++;
         if (differences == 0) return true;
         if (differences > 1 && !disk.exists(backup(dir, topicId))) return false;
+        // the backup of an earlier topic is back if the directory was copied over an earlier copy
+        var named = parseAfter(
+                VERSION + "\n" + TOPIC_ID, StandardCharsets.UTF_8.decode(found).toString());
+        if (named.filter(id -> !id.equals(topicId) && disk.exists(backup(dir, id)))
+                .isPresent()) return false;
         LOG.warn("{} was missing or corrupt, and is written again: it belongs to topic {}", file, topicId);
         write(disk, dir, topicId);
         return true;

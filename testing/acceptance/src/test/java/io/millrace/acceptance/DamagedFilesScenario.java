@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Damages every file that it finds in the directories of a node in four ways. It has no list of files, so a
-/// new kind of file is covered as soon as [StoredFeatures] makes a node write it.
+/// Damages every file that it finds in the directories of a node in four ways, and brings back the files that the
+/// node has deleted. It has no list of files, so a new kind of file is covered as soon as [StoredFeatures] makes a
+/// node write it.
 ///
 /// Starts take seconds. So each round damages one file of every unit: of each partition, of the metadata log,
 /// and of each other file with its backup. The nightly tier runs all rounds, and the full tier the first of
@@ -137,9 +138,23 @@ class DamagedFilesScenario {
         node.terminate();
         earlier = contents(node);
         node.restart();
-
         features.write(2);
-        return features.read();
+        features.recreateTopic();
+        var expected = features.read();
+        node.kill9();
+        bringBackDeletedFiles();
+        node.restart();
+        assertEquals(expected, features.read(), node.process()::transcript);
+        return expected;
+    }
+
+    /// As if the directories had been copied over their earlier copies.
+    private void bringBackDeletedFiles() throws IOException {
+        for (var file : earlier.keySet()) {
+            if (Files.exists(file)) continue;
+            Files.createDirectories(file.getParent());
+            Files.write(file, TestTopics.getValue(earlier, file));
+        }
     }
 
     private static boolean starts(BrokerProcess node) {

@@ -29,24 +29,28 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// Stores something with each feature that leaves files in a data directory, and reads it all back.
 final class StoredFeatures implements AutoCloseable {
 
-    private static final List<String> TOPICS = List.of("payments", "table", "later", "jobs", "cold");
+    private static final List<String> TOPICS = List.of("payments", "table", "later", "jobs", "cold", "draft");
     private static final int TRANSACTIONS = 4;
 
     private final String bootstrap;
     private final Admin admin;
     private final Path scratch;
     private final long startMs = System.currentTimeMillis();
+    private final int replicas;
     private int records;
 
     /// Creates the topics. The nodes must have an object store.
     StoredFeatures(String bootstrap, int replicas, Path scratch) throws IOException {
         this.bootstrap = bootstrap;
         this.scratch = scratch;
+        this.replicas = replicas;
         this.admin = TestTopics.admin(bootstrap);
         create("payments", replicas, Map.of("index.interval.bytes", "100", "remote.storage.enable", "false"));
         create("table", replicas, Map.of("cleanup.policy", "compact", "remote.storage.enable", "false"));
         create("later", replicas, Map.of("delivery.delay", "on"));
         create("jobs", replicas, Map.of());
+        create("draft", replicas, Map.of("segment.ms", "1", "remote.storage.enable", "false"));
+        for (var value : List.of("old 1", "old 2")) run("produce", "draft", value);
         create("cold", replicas, Map.of("local.retention.bytes", "1"));
         run("topic", "view", "create", "odd", "--from", "payments", "--where", "tag = 'odd'");
         run("config", "set", "share.auto.offset.reset=earliest", "--group", "workers");
@@ -94,6 +98,13 @@ final class StoredFeatures implements AutoCloseable {
         TestTopics.get(admin.alterConsumerGroupOffsets(
                         "readers", Map.of(new TopicPartition("payments", 0), new OffsetAndMetadata(step)))
                 .all());
+    }
+
+    /// The new log ends where the second segment of the deleted log began.
+    void recreateTopic() {
+        TestTopics.get(admin.deleteTopics(List.of("draft")).all());
+        create("draft", replicas, Map.of("remote.storage.enable", "false"));
+        run("produce", "draft", "new 1");
     }
 
     /// Timestamps go back and forth.

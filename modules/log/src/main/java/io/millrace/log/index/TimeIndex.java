@@ -50,6 +50,11 @@ public final class TimeIndex extends SparseIndex {
         return RunningChecksum.add(RunningChecksum.EMPTY, entry.getLong(0), entry.getInt(Long.BYTES));
     }
 
+    /// The offset of the last entry, without loading the others; -1 when there is none.
+    public long readLastOffset() throws IOException {
+        return count() == 0 ? -1 : baseOffset + readEntry(count() - 1).getInt(Long.BYTES);
+    }
+
     /// The timestamp of the last entry; -1 when there is none.
     public long lastTimestampMs() throws IOException {
         return count() == 0 ? -1 : timestampMs(count() - 1);

@@ -110,11 +110,11 @@ public final class ProducerSnapshots {
         }
     }
 
-    /// Deletes snapshots that are neither at `end` nor at the start of a segment.
-    public void deleteUnneeded(List<Segment> segments, long end) throws IOException {
+    /// Deletes snapshots that are neither at one of the offsets `kept` nor at the start of a segment.
+    public void deleteUnneeded(List<Segment> segments, long... kept) throws IOException {
         var needed = new TreeSet<Long>();
         for (var segment : segments) needed.add(segment.baseOffset());
-        needed.add(end);
+        for (long offset : kept) needed.add(offset);
         for (long snapshotOffset : offsets) {
             if (!needed.contains(snapshotOffset)) delete(snapshotOffset);
         }

@@ -79,11 +79,7 @@ public final class LogRecovery {
     public static RecoveredLog run(
             PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect, List<String> listed)
             throws IOException {
-        var files = listed;
-        if (SwapRecovery.isNeeded(files)) {
-            new SwapRecovery(partitionDir).run();
-            files = partitionDir.disk().list(partitionDir.path());
-        }
+        var files = StaleFiles.remove(partitionDir, config, listed);
         while (true) {
             var recovery = new LogRecovery(partitionDir, config, isPageCacheSuspect, files);
             try {
@@ -373,6 +369,8 @@ public final class LogRecovery {
     /// Restores the producer state at the recovery point.
     private void rebuildUpToRecoveryPoint() throws IOException {
         snapshots.deleteAfter(recoveryPoint, startOffset); // see restoreProducersAfterGap
+        // any other snapshot may be from before a truncation, if the directory was copied over an earlier copy
+        snapshots.deleteUnneeded(segments, recoveryPoint, startOffset);
         long from = snapshots.restore(producerStates, segments, recoveryPoint);
 
         if (from >= recoveryPoint) return;

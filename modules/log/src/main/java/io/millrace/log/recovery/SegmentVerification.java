@@ -34,14 +34,10 @@ final class SegmentVerification {
         long end = segment.endOffset();
         var entry = entryCovering(segment, end);
         var times = segment.timeIndex();
-        times.loadLastEntry();
+        if (entry == null) times.loadLastEntry();
         // Earlier releases wrote no checkpoint, and reading all their batches would make an upgrade take hours.
         boolean isAdopted = entries.isEmpty() && times.count() > 0 && segment.sizeBytes() > 0;
-        boolean isIntact = entry != null
-                && entry.endOffset() == end
-                && entry.sizeBytes() == segment.sizeBytes()
-                && entry.timeEntries() == times.count()
-                && entry.timeChecksum() == times.lastEntryChecksum();
+        boolean isIntact = entry != null && entry.endOffset() == end && entry.describes(segment);
         long recordsEnd = isAdopted || isIntact ? end : reindex(segment);
         if (!isAdopted || transactions.mayExist()) transactions.loadAborted(segment, end, entry);
         if (isAdopted) epochs.adopt(segment.baseOffset(), end);

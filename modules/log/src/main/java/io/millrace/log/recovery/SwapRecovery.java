@@ -1,5 +1,6 @@
 package io.millrace.log.recovery;
 
+import io.millrace.disk.BadSectorException;
 import io.millrace.disk.Disk;
 import io.millrace.log.segment.BatchCursor;
 import io.millrace.logdir.LogFileNames;
@@ -7,6 +8,7 @@ import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +20,12 @@ final class SwapRecovery {
             List.of(LogFileNames.OFFSET_INDEX_SUFFIX, LogFileNames.TIME_INDEX_SUFFIX);
     private static final Logger LOG = LoggerFactory.getLogger(SwapRecovery.class);
 
+    private final PartitionDir partitionDir;
     private final Disk disk;
     private final Path dir;
 
     SwapRecovery(PartitionDir partitionDir) {
+        this.partitionDir = partitionDir;
         this.disk = partitionDir.disk();
         this.dir = partitionDir.path();
     }
@@ -57,6 +61,12 @@ final class SwapRecovery {
             disk.delete(swap);
             return;
         }
+        if (end >= 0 && isRedundant(base, end)) {
+            LOG.info("{} is deleted: the log is complete without it", swap);
+            disk.delete(swap);
+            disk.syncDirectory(dir);
+            return;
+        }
         LOG.info("installing compacted or repaired segment {}", swap);
         for (var name : disk.list(dir)) {
             var other = LogFileNames.parseOffset(name, LogFileNames.LOG_SUFFIX);
@@ -73,14 +83,37 @@ final class SwapRecovery {
         disk.syncDirectory(dir);
     }
 
+    /// Whether intact segments have all that the log has of these offsets. Then either the replacement has not begun,
+    /// or the `.swap` file is from an earlier copy of the directory, and would undo later changes.
+    private boolean isRedundant(long base, long end) throws IOException {
+        var points = partitionDir.checkpoints();
+        var bases = LogFileNames.offsetsOf(disk.list(dir), LogFileNames.LOG_SUFFIX);
+        long first = bases.contains(base) ? base : Math.max(base, points.writtenStartOffset(partitionDir.name()));
+        long covered = first;
+        for (long other : bases) {
+            if (other > covered || covered >= end) break;
+            if (Objects.requireNonNullElse(bases.higher(other), Long.MAX_VALUE) <= base) continue;
+            long otherEnd = endOffset(file(other, LogFileNames.LOG_SUFFIX), other);
+            if (otherEnd < 0 && other == base) return false;
+            covered = Math.max(covered, otherEnd);
+        }
+        boolean isLogEnd = bases.contains(base)
+                && !points.areDurablePointsUncertain()
+                && covered >= points.durablePoint(partitionDir.name());
+        return covered >= end || isLogEnd;
+    }
+
     /// One past the last offset of the segment; -1 when it has an invalid batch.
-    private long endOffset(Path swap, long base) throws IOException {
-        try (var file = disk.openToRead(swap)) {
-            var cursor = BatchCursor.contents(file, 0, disk.sizeBytes(swap), base);
+    private long endOffset(Path segment, long base) throws IOException {
+        try (var file = disk.openToRead(segment)) {
+            var cursor = BatchCursor.contents(file, 0, disk.sizeBytes(segment), base);
             while (cursor.next()) {
                 if (!cursor.crcMatches()) return -1;
             }
             return cursor.problem().isEmpty() ? cursor.nextOffset() : -1;
+        } catch (BadSectorException e) {
+            if (segment.toString().endsWith(LogFileNames.SWAP_SUFFIX)) throw e;
+            return -1;
         }
     }
 

@@ -299,17 +299,13 @@ public final class Segment {
     /// @param positionBytes its position in the file
     public record Boundary(long offset, int positionBytes) {}
 
-    /// Where to truncate the segment so that it ends at `offset`: at the start of the batch that contains it, or
-    /// after the last batch before it. Also works if the batches from `offset` on are missing or corrupt.
+    /// Where to truncate the segment so that it ends at `offset`: after the last batch before it, even if a gap
+    /// follows. Also works if the batches from `offset` on are missing or corrupt.
     public Boundary boundaryAtOrBefore(long offset) throws IOException {
-        var cursor = cursorAtOrBefore(offset);
+        var cursor = cursorAtOrBefore(offset - 1);
         var boundary = new Boundary(baseOffset, 0);
-        while (cursor.next()) {
-            var batch = cursor.header();
-            if (batch.endOffset() > offset)
-                return new Boundary(Math.min(offset, batch.baseOffset()), (int) cursor.positionBytes());
-            boundary = new Boundary(batch.endOffset(), (int) cursor.endPositionBytes());
-        }
+        while (cursor.next() && cursor.nextOffset() <= offset)
+            boundary = new Boundary(cursor.nextOffset(), (int) cursor.endPositionBytes());
         return boundary;
     }
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.FileUtils;
@@ -41,9 +42,14 @@ final class RatisGroupFiles {
         return dir.resolve(SNAPSHOTS);
     }
 
-    /// The segments of the log, ordered by their first index.
+    /// The segments of the log, ordered by their first index, without superseded segments.
     List<RatisSegment> segments() throws IOException {
-        return RatisSegment.listIn(dir.resolve(SEGMENTS));
+        var all = RatisSegment.listIn(dir.resolve(SEGMENTS));
+        if (IntStream.range(1, all.size())
+                .allMatch(i -> all.get(i - 1).last() < all.get(i).first())) return all;
+        var current = new ArrayList<>(all);
+        for (var segment : all) for (var other : all) if (segment.isSupersededBy(other)) current.remove(segment);
+        return current;
     }
 
     /// Tidies up, so that Ratis can open the files.
@@ -53,6 +59,7 @@ final class RatisGroupFiles {
     long repair() throws IOException {
         if (!Files.isDirectory(dir.resolve(SEGMENTS))) return COMPLETE;
         finishInstallation();
+        deleteSuperseded();
         var snapshots = RatisSnapshotFile.listIn(snapshotDirectory());
         var defects = snapshots.stream().map(RatisSnapshotFile::defect).toList();
         int newestUsable = defects.indexOf("");
@@ -115,6 +122,16 @@ final class RatisGroupFiles {
         return dir.resolve(SEGMENTS).resolve("raft-meta.conf");
     }
 
+    /// The last segment goes first: after a crash, the others still overlap.
+    private void deleteSuperseded() throws IOException {
+        var current = segments();
+        for (var segment : RatisSegment.listIn(dir.resolve(SEGMENTS)).reversed()) {
+            if (current.contains(segment)) continue;
+            LOG.warn("{} is out of date, and is deleted: another segment has replaced it", segment.path());
+            FileUtils.delete(segment.path());
+        }
+    }
+
     /// Finishes or undoes the installation of a snapshot of another voter: Ratis moves the directory of the old
     /// snapshots away, and then the new one to its place.
     private void finishInstallation() throws IOException {
@@ -133,7 +150,8 @@ final class RatisGroupFiles {
     private static List<RatisSegment> withoutPurged(List<RatisSegment> segments, long restored) throws IOException {
         int start = 0;
         for (int i = 1; i < segments.size(); i++) {
-            boolean isGap = segments.get(i - 1).last() + 1 < segments.get(i).first();
+            boolean isGap = segments.get(i - 1).isOpen()
+                    || segments.get(i - 1).last() + 1 < segments.get(i).first();
             if (isGap && segments.get(i).first() <= restored + 1) start = i;
         }
         for (var purged : segments.subList(0, start)) FileUtils.delete(purged.path());

@@ -55,6 +55,23 @@ record RatisSegment(Path path, long first, long last) {
         return last == OPEN;
     }
 
+    /// Whether the log has deleted or renamed this segment before it wrote `other`. Such a file is back if the
+    /// directory
+    /// was copied over an earlier copy.
+    boolean isSupersededBy(RatisSegment other) throws IOException {
+        if (equals(other) || other.first > last) return false;
+        var own = readEntries();
+        var others = other.readEntries();
+        if (others.isEmpty()) return false;
+        if (own.isEmpty()) return isOpen() && !other.isOpen() && first == other.first;
+        var end = own.getLast();
+        // terms never go back within a log
+        if (others.stream().anyMatch(entry -> entry.getIndex() <= end.getIndex() && entry.getTerm() > end.getTerm()))
+            return true;
+        // a segment is renamed when it is closed, and again when it is truncated
+        return own.getFirst().equals(others.getFirst()) && other.last < last;
+    }
+
     /// The entries up to the first one that is incomplete or damaged.
     List<LogEntryProto> readEntries() throws IOException {
         byte[] bytes = Files.readAllBytes(path);

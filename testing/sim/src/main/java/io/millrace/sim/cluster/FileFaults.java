@@ -16,11 +16,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Damages single files of nodes that are down: flips a bit, empties the file, deletes it, or puts back an earlier
 /// version. It takes the files that it finds, and no invariant is relaxed for it.
 ///
-/// So it spares the files with records, whose loss the checks would take for a defect of the node. It also spares
+/// It also brings back deleted segments, as a copy over an earlier copy does.
+///
+/// It spares the files with records, whose loss the checks would take for a defect of the node. It also spares
 /// either all backups or all files that have a backup: nothing survives the loss of both.
 final class FileFaults {
 
@@ -32,6 +35,7 @@ final class FileFaults {
     }
 
     private static final int INTERVAL_MS = 100;
+    private static final int COPY_INTERVAL_MS = 2_000;
 
     private final ClusterNode node;
     private final InvariantChecker invariantChecker;
@@ -39,6 +43,7 @@ final class FileFaults {
     private final boolean damagesBackups;
     private final long endMs;
     private final Map<Path, ByteBuffer> earlierVersions = new HashMap<>();
+    private final Map<Path, ByteBuffer> earlierCopy = new TreeMap<>();
     private int diskCount;
     private boolean hasBeenReady;
 
@@ -58,9 +63,39 @@ final class FileFaults {
         events.schedule(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS), this::start);
         var process = node.runningProcess();
         hasBeenReady |= process != null && process.isReady();
+        if (hasBeenReady && events.elapsedMs() % COPY_INTERVAL_MS < INTERVAL_MS) copySegments();
         if (node.host().process() != null || !hasBeenReady) return;
         hasBeenReady = false;
         damageOneFilePerDirectory();
+        bringBackDeletedFiles();
+    }
+
+    private void copySegments() {
+        var disk = node.host().disk();
+        for (var file : disk.filesBelow(ClusterNode.DATA_DIR))
+            if (isOfSegment(file) || file.toString().contains(LogFileNames.TOPIC_ID_PREFIX))
+                earlierCopy.computeIfAbsent(file, disk::peek);
+    }
+
+    private static boolean isOfSegment(Path file) {
+        return String.valueOf(file.getFileName()).startsWith("0000");
+    }
+
+    /// Only files before the last segment return. A later file may have been lost with the power, and not deleted.
+    private void bringBackDeletedFiles() {
+        var disk = node.host().disk();
+        earlierCopy.forEach((file, bytes) -> {
+            var present = disk.filesBelow(file.resolveSibling(".").normalize());
+            var segments = present.stream()
+                    .filter(other -> other.toString().endsWith(LogFileNames.LOG_SUFFIX))
+                    .toList();
+            if (present.contains(file)
+                    || segments.isEmpty()
+                    || (isOfSegment(file) && file.compareTo(segments.getLast()) > 0)) return;
+            node.host().simulation().trace(() -> "%s of %s is back".formatted(file, node.host()));
+            replace(file, bytes);
+        });
+        earlierCopy.clear();
     }
 
     private void damageOneFilePerDirectory() {
@@ -102,17 +137,19 @@ final class FileFaults {
         if (file.endsWith("machine-run") && !invariantChecker.allowLostPageCache(node.id())) return;
         var host = node.host();
         host.simulation().trace(() -> "%s of %s is damaged: %s".formatted(file, host, damage));
+        replace(
+                file,
+                switch (damage) {
+                    case FLIP -> flip(Objects.requireNonNull(host.disk().peek(file)));
+                    case EMPTY -> ByteBuffer.allocate(0);
+                    case DELETE -> null;
+                    case PUT_BACK -> earlierVersions.get(file);
+                });
+    }
+
+    private void replace(Path file, @Nullable ByteBuffer bytes) {
         try {
-            host.disk()
-                    .replaceFile(
-                            file,
-                            switch (damage) {
-                                case FLIP ->
-                                    flip(Objects.requireNonNull(host.disk().peek(file)));
-                                case EMPTY -> ByteBuffer.allocate(0);
-                                case DELETE -> null;
-                                case PUT_BACK -> earlierVersions.get(file);
-                            });
+            node.host().disk().replaceFile(file, bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,190 @@
+package io.millrace.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.disk.ForwardingDisk;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.model.OffsetRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/// Files that a log has deleted or renamed are back, as after a copy of its directory over an earlier copy.
+class StaleFilesTest {
+
+    @Test
+    void aLogIsTheSameWithAndWithoutThem() throws IOException {
+        for (int seed = 0; seed < 100; seed++) {
+            var history = new History(seed);
+            assertEquals(new History(seed).run(false), history.run(true), "seed " + seed + ": " + history.steps);
+        }
+    }
+
+    /// The offset of the last batch seems to show that its segment has replaced the next segment.
+    @Test
+    void aCorruptOffsetRemovesNoSegment() throws IOException {
+        var table = new CompactionFixture();
+        for (var record : List.of("a=1", "b=1")) {
+            table.put(record);
+            table.roll();
+        }
+        table.rig.close();
+        var file = table.rig.file(0, LogFileNames.LOG_SUFFIX);
+        table.rig.disk.replaceContent(
+                file, ByteBuffer.wrap(table.rig.disk.bytes(file)).putLong(1).array());
+        table.rig.disk.delete(table.dir().resolve(LogFileNames.SEGMENT_CHECKPOINT));
+        table.rig.disk.delete(table.rig.file(0, LogFileNames.OFFSET_INDEX_SUFFIX));
+        var segment = table.rig.file(1, LogFileNames.LOG_SUFFIX);
+        table.rig.open();
+        assertTrue(table.rig.disk.exists(segment));
+    }
+
+    @Test
+    void aTruncationIntoAGapOfACompactionQuarantinesNothing() throws IOException {
+        var table = new CompactionFixture();
+        for (var record : List.of("a=1", "b=1", "b=2")) table.put(record);
+        table.roll();
+        table.rig.work.runDelayed();
+        table.clean();
+        table.rig.log().truncateTo(2);
+        table.rig.close();
+        assertEquals(List.of(), table.rig.open().quarantinedRanges());
+        assertEquals(1, table.rig.log().endOffset());
+    }
+
+    /// Random changes of a log. Its batches have the same size, so that old and new segments often look alike.
+    private static final class History {
+
+        private final Random random;
+        private final CompactionFixture table;
+        private final LogFixture rig;
+        private final List<Map<Path, byte[]>> copies = new ArrayList<>();
+        private final List<String> steps = new ArrayList<>();
+        private int epoch = 1;
+        private int value = 100;
+
+        History(int seed) throws IOException {
+            random = new Random(new SplittableRandom(seed).nextLong());
+            table = new CompactionFixture("delete.retention.ms", "0");
+            rig = table.rig;
+            rig.close();
+            rig.seenDisk = new ForwardingDisk(rig.disk) {
+                @Override
+                public void syncDirectory(Path directory) throws IOException {
+                    super.syncDirectory(directory);
+                    if (directory.equals(table.dir())) copy();
+                }
+            };
+            rig.open();
+        }
+
+        /// Returns what the log has after a restart, and after another compaction.
+        List<String> run(boolean areFilesBack) throws IOException {
+            for (int step = random.nextInt(30); step >= 0; step--) {
+                steps.add(change() + " " + rig.log().startOffset() + ".."
+                        + rig.log().endOffset());
+                rig.work.runEverything();
+                rig.work.runDelayed();
+                copy();
+            }
+            boolean isKilled = random.nextBoolean();
+            if (isKilled) rig.kill();
+            else rig.close();
+            steps.add((isKilled ? "kill " : "stop ")
+                    + LogFileNames.offsetsOf(rig.disk.list(table.dir()), LogFileNames.LOG_SUFFIX));
+            var earlier = copies.get(random.nextInt(copies.size()));
+            earlier.keySet().removeIf(rig.disk::exists);
+            steps.add("back: " + earlier.keySet());
+            if (areFilesBack) earlier.forEach(rig.disk::replaceContent);
+            rig.open();
+            var restarted = describe();
+            append();
+            table.roll();
+            rig.work.runDelayed();
+            return List.of(restarted, table.clean().outcome().toString(), describe());
+        }
+
+        private String change() throws IOException {
+            var log = rig.log();
+            long offset = random.nextLong(log.startOffset(), log.endOffset() + 1);
+            rig.clock.advance(10);
+            switch (random.nextInt(24)) {
+                case 0, 1, 2, 3, 4 -> {
+                    table.roll();
+                    return "roll";
+                }
+                case 5, 6, 7 -> {
+                    return "compact " + table.clean().outcome();
+                }
+                case 8 -> {
+                    log.advanceStartOffset(offset);
+                    log.applyRetention();
+                    return "delete";
+                }
+                case 9 -> {
+                    log.truncateTo(offset);
+                    epoch++;
+                    return "truncate";
+                }
+                case 10 -> {
+                    log.truncateFullyAndStartAt(log.endOffset() + random.nextInt(2), null);
+                    return "skip";
+                }
+                case 11 -> {
+                    rig.close();
+                    rig.open();
+                    return "restart";
+                }
+                case 12 -> {
+                    rig.logDirectory().delete(rig.topicId, LogFixture.TOPIC, 0);
+                    rig.topicId = new Uuid(random.nextLong(), random.nextLong());
+                    rig.openLog();
+                    return "create again";
+                }
+                default -> {
+                    append();
+                    return "append";
+                }
+            }
+        }
+
+        private void append() throws IOException {
+            value++;
+            var record = random.nextInt(3) + "=" + (random.nextInt(5) == 0 ? "" : value);
+            var form = random.nextInt(4) == 0 ? CompactionFixture.Form.of(value, 0) : CompactionFixture.Form.PLAIN;
+            rig.log().append(CompactionFixture.batch(form, rig.clock.wallMs(), record), epoch);
+            rig.log().write();
+        }
+
+        private void copy() throws IOException {
+            var copy = new TreeMap<Path, byte[]>();
+            for (var name : rig.disk.list(table.dir()))
+                copy.put(table.dir().resolve(name), rig.disk.bytes(table.dir().resolve(name)));
+            copies.add(copy);
+        }
+
+        private String describe() throws IOException {
+            var log = rig.log();
+            var offsets = new OffsetRange(log.startOffset(), log.endOffset());
+            return List.of(
+                            offsets,
+                            table.records(),
+                            log.quarantinedRanges(),
+                            log.epochs().within(offsets),
+                            log.producers().toSnapshot().stream()
+                                    .map(entry -> entry.producerId())
+                                    .sorted()
+                                    .toList())
+                    .toString();
+        }
+    }
+}
