@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.config.ServerSettings;
 import io.millrace.log.directory.DormantLog;
 import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.net.Loop;
@@ -108,11 +109,11 @@ final class Dormancy {
         long nowNs = context.clock().monotonicNs();
         for (int idleCount = 0; remaining.hasNext() && idleCount < MAX_IDLE_PER_SLICE; ) {
             var slot = remaining.next();
-            var partition = slot.partition;
+            var partition = slot.partition();
             if (partition == null || partitions.find(slot.id) != slot || !isIdle(slot, partition, nowNs)) continue;
             idleCount++;
             var replica = prepare(slot, partition);
-            if (replica != null) lifecycle.closeAsDormant(slot, partition, replica);
+            if (replica != null) lifecycle.on(slot, new ReplicaState.Idle(replica));
         }
         if (remaining.hasNext()) loop.schedule(MIN_CHECK_INTERVAL_NS, () -> checkSlice(remaining));
         else scheduleCheck();
@@ -163,17 +164,15 @@ final class Dormancy {
 
     /// The log of a partition is being closed, or need not be opened.
     void begin(PartitionSlot slot, DormantReplica replica) {
-        slot.dormant = replica;
+        slot.earlierRecords = replica.log().hasFiles() ? EarlierRecords.EXPECTED : EarlierRecords.POSSIBLE;
+        slot.metrics.registerSize(slot.id.index(), replica.summary()::sizeBytes);
         dormantCount.incrementAndGet();
         slot.onLoaded();
         review(slot);
     }
 
-    /// A replica is open, or has failed or is gone. Does nothing if it is not dormant.
-    void end(PartitionSlot slot) {
-        var replica = slot.dormant;
-        if (replica == null) return;
-        slot.dormant = null;
+    /// A dormant replica needs its log, or has failed or is gone.
+    void end(PartitionSlot slot, DormantReplica replica) {
         dormantCount.decrementAndGet();
         schedule.remove(slot);
         slot.onAwake(context.clock().monotonicNs(), maxIdleNs);
@@ -196,10 +195,10 @@ final class Dormancy {
 
     /// Decides what a replica does next, if it is dormant.
     void review(PartitionSlot slot) {
-        var replica = slot.dormant;
+        var replica = slot.dormant();
         if (replica == null) return;
         if (replica.needsLog() || !isOn()) {
-            end(slot);
+            lifecycle.on(slot, ReplicaState.Signal.WOKEN);
             lifecycle.openLater(slot);
             return;
         }
@@ -213,7 +212,7 @@ final class Dormancy {
         var image = replication.image();
         if (haveNodesChanged) {
             replication.notices().onNodesChanged();
-            for (var slot : partitions.slots()) if (slot.dormant != null) replication.completeIsr(slot.dormant);
+            for (var slot : partitions.slots()) if (slot.dormant() != null) replication.completeIsr(slot.dormant());
         }
         image.links().mirrors().forEach((topic, mirror) -> {
             if (!mirror.equals(before.links().mirror(topic)))

@@ -270,7 +270,7 @@ final class FollowerState {
     private Action onOutOfRange(FetchedPartition fetched) {
         if (fetched.logStartOffset() == log.endOffset()
                 && partition.highWatermark() >= log.endOffset()
-                && !TruncationGuard.mayHaveUnconsumedRecords(partition)) {
+                && !new Removal.Restart(partition).keepsRecords()) {
             leaderLogStart = Math.max(leaderLogStart, fetched.logStartOffset());
             return new Action.Backoff("the leader has deleted everything that is in this log");
         }

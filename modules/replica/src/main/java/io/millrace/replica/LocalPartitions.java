@@ -82,7 +82,7 @@ final class LocalPartitions {
     /// Every partition that is open.
     List<Partition> open() {
         var partitions = new ArrayList<Partition>(open.size());
-        for (var slot : open) partitions.add(Objects.requireNonNull(slot.partition));
+        for (var slot : open) partitions.add(Objects.requireNonNull(slot.partition()));
         return partitions;
     }
 
@@ -98,14 +98,9 @@ final class LocalPartitions {
                 .toList();
     }
 
-    void onOpened(PartitionSlot slot, Partition partition) {
-        slot.partition = partition;
-        open.add(slot);
-    }
-
-    void onClosed(PartitionSlot slot) {
-        slot.partition = null;
-        open.remove(slot);
+    void onStateChanged(PartitionSlot slot) {
+        if (slot.partition() != null) open.add(slot);
+        else open.remove(slot);
     }
 
     /// The entry of a topic, whose `slots` has an element for each partition. Creates it for a new topic.

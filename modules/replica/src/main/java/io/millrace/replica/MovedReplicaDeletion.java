@@ -105,7 +105,7 @@ final class MovedReplicaDeletion {
     private void onAnswer(PartitionId id, Answer answer) {
         if (answer == Answer.LATER || !isDue(id)) return;
         var topic = Objects.requireNonNull(undecided.remove(id));
-        if (answer == Answer.DIFFERS) context.logDirectories().markConflictSoon(id, topic);
+        if (new Removal.Move(answer).keepsRecords()) context.logDirectories().markConflictSoon(id, topic);
         LOG.info("deleting the files of partition {}-{}: this node is not a replica of it any more", topic, id.index());
         context.logDirectories().delete(id, topic);
     }

@@ -4,19 +4,21 @@ import io.millrace.disk.TransientDiskException;
 import io.millrace.log.Log;
 import io.millrace.log.directory.DormantLog;
 import io.millrace.log.directory.LogDirectories;
-import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogDirectory.BlockingOperation;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.directory.LogRequest;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.log.directory.OfflineLogDirException;
 import io.millrace.logdir.BrokenInvariantException;
-import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.net.Loop;
 import io.millrace.replica.LocalPartitions.LocalTopic;
+import io.millrace.replica.ReplicaState.Open;
+import io.millrace.replica.ReplicaState.Signal;
+import io.millrace.replica.ReplicaState.Work;
 import io.millrace.replica.Shard.LookupResult;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the partitions of a shard, closes them, and deletes them with their topic. File threads open, truncate
-/// and close the logs. Belongs to the shard's loop.
+/// Passes events to the [ReplicaState] of each partition of a shard, and does the work that follows. File threads open,
+/// truncate and close the logs. Belongs to the shard's loop.
 ///
 /// When a file thread returns a log, the metadata may have changed: the topic may be deleted, or this node may not
 /// be a replica any more. So that is checked each time.
@@ -85,22 +87,44 @@ final class PartitionLifecycle {
         this.search = new LogSearch(context.logDirectories(), replication, this::onSearched);
     }
 
+    /// The only place where the state of a replica changes. The work can cause further events before this returns.
+    void on(PartitionSlot slot, ReplicaState.Event event) {
+        var before = slot.state();
+        var work = slot.apply(event);
+        if (slot.state() == before) return;
+        var dormant = slot.dormant();
+        partitions.onStateChanged(slot);
+        if (dormant != null && before.dormant() == null) {
+            if (work == Work.CLOSE_IDLE) slot.closedNs = context.clock().monotonicNs();
+            dormancy.begin(slot, dormant);
+        }
+        switch (work) {
+            case NONE -> {}
+            case OPEN -> openLog(slot);
+            case SERVE -> serve(((Open) slot.state()).partition());
+            case CLOSE_IDLE -> closeIdle(slot, ((Open) before).partition(), Objects.requireNonNull(dormant));
+            case CLOSE_UNASSIGNED -> closeUnassigned(slot, ((Open) before).partition());
+            case REMOVE -> remove(slot, before);
+            case DELETE -> deleteLog(slot, before);
+        }
+        if (dormant == null && before.dormant() != null) dormancy.end(slot, before.dormant());
+    }
+
     /// What [DirectoryMoves] may do with the partitions of this shard.
     private final class MovablePartitions implements DirectoryMoves.Partitions {
 
         @Override
         public @Nullable Partition find(PartitionId id) {
             var slot = partitions.find(id);
-            return slot == null ? null : slot.partition;
+            return slot == null ? null : slot.partition();
         }
 
         @Override
         public Runnable close(Partition partition) {
             var slot = slotOf(partition);
             if (slot == null) throw new IllegalStateException(partition + " is not open on this shard");
-            partitions.onClosed(slot);
-            partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-            return () -> onLogClosed(slot);
+            suspend(slot, partition, Errors.NOT_LEADER_OR_FOLLOWER);
+            return () -> onReleased(slot);
         }
     }
 
@@ -119,7 +143,7 @@ final class PartitionLifecycle {
     /// The slot in which a partition is open; null if it is not open any more.
     private @Nullable PartitionSlot slotOf(Partition partition) {
         var slot = partitions.find(partition.id());
-        return slot == null || slot.partition != partition ? null : slot;
+        return slot == null || slot.partition() != partition ? null : slot;
     }
 
     /// Queues a partition that is new on this shard. It starts dormant if its log allows that.
@@ -130,31 +154,21 @@ final class PartitionLifecycle {
 
     private void onSearched(PartitionSlot slot, @Nullable DormantLog log) {
         // the result is out of date if the log has been opened meanwhile
-        if (slot.isRequested || slot.closedNs != null || partitions.find(slot.id) != slot) return;
+        if (!slot.state().equals(new ReplicaState.Queued(true)) || partitions.find(slot.id) != slot) return;
         if (log == null) {
             openLater(slot);
         } else if (!isLocalReplica(slot)) {
-            remove(slot);
+            on(slot, Signal.UNASSIGNED);
         } else {
             var topic = image.get().topic(slot.id.topicId()).orElseThrow();
-            beginDormancy(
-                    slot,
-                    new DormantReplica(slot, log, leadership(topic, slot), config(topic, slot), replication, null));
+            var replica =
+                    new DormantReplica(slot, log, leadership(topic, slot), config(topic, slot), replication, null);
+            on(slot, new ReplicaState.Idle(replica));
         }
     }
 
-    private void beginDormancy(PartitionSlot slot, DormantReplica replica) {
-        slot.earlierRecords = replica.log().hasFiles() ? EarlierRecords.EXPECTED : EarlierRecords.POSSIBLE;
-        slot.metrics.registerSize(slot.id.index(), replica.summary()::sizeBytes);
-        dormancy.begin(slot, replica);
-    }
-
     /// Closes the flushed log of an idle partition. Fetches that wait at its end go on waiting at `replica`.
-    void closeAsDormant(PartitionSlot slot, Partition partition, DormantReplica replica) {
-        partitions.onClosed(slot);
-        slot.isRequested = false;
-        slot.closedNs = context.clock().monotonicNs();
-        beginDormancy(slot, replica);
+    private void closeIdle(PartitionSlot slot, Partition partition, DormantReplica replica) {
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
         replication.notices().sendToAll(replica);
         var directory = replica.log().directory();
@@ -165,10 +179,9 @@ final class PartitionLifecycle {
                     if (result instanceof LogOpenResult.Failed(var cause)) {
                         LOG.warn("the log of {} could not be closed, and is opened again", slot, cause);
                         partition.close();
-                        dormancy.end(slot);
+                        on(slot, Signal.WOKEN);
                     }
-                    if (slot.isRequested || slot.dormant == null) onLogClosed(slot);
-                    else slot.isStarted = false;
+                    onReleased(slot);
                 });
     }
 
@@ -191,17 +204,18 @@ final class PartitionLifecycle {
 
     /// Starts to open a partition at once, unless that has been done already.
     void open(PartitionSlot slot) {
-        var topic = image.get().topic(slot.id.topicId());
-        slot.isRequested = true;
-        if (slot.isStarted || topic.isEmpty() || partitions.find(slot.id) != slot) return;
-        slot.markOpening();
-        boolean isWaking = slot.dormant != null;
+        if (slot.partition() == null && !isDeleted(slot)) on(slot, Signal.REQUESTED);
+    }
+
+    private void openLog(PartitionSlot slot) {
+        var topic = image.get().topic(slot.id.topicId()).orElseThrow();
+        boolean isWaking = slot.dormant() != null;
         if (!isWaking) openingCount++;
-        var leadership = leadership(topic.get(), slot);
+        var leadership = leadership(topic, slot);
         var request = new LogRequest(
                 slot.name(),
                 slot.id.topicId(),
-                config(topic.get(), slot).log(),
+                config(topic, slot).log(),
                 Objects.requireNonNullElse(slot.earlierRecords, leadership.earlierRecords()),
                 loop);
         var placement = new LogDirectories.Placement(
@@ -210,34 +224,30 @@ final class PartitionLifecycle {
                 leadership.state().original().size() == 1);
         context.logDirectories().openLog(request, placement, opened -> {
             if (!isWaking) openingCount--;
-            if (isDeleted(slot)) deleteLog(slot);
-            else onOpened(slot, opened);
+            if (isDeleted(slot)) onReleased(slot);
+            else if (opened instanceof LogOpenResult.Ready(var log)) onLogReady(slot, log);
+            else if (opened instanceof LogOpenResult.Failed(var cause)) fail(slot, cause);
             openNext();
         });
     }
 
-    private void onOpened(PartitionSlot slot, LogOpenResult opened) {
-        switch (opened) {
-            case LogOpenResult.Ready(Log log) -> onLogReady(slot, log);
-            case LogOpenResult.Failed(var cause) -> {
-                boolean isTransient = cause instanceof TransientDiskException;
-                long retryNs = isTransient ? TRANSIENT_RETRY_NS : RETRY_NS;
-                dormancy.end(slot);
-                boolean isNewReason = slot.fail(cause.toString());
-                if (isNewReason && cause instanceof OfflineLogDirException) {
-                    LOG.error("partition {} is offline: {}", slot, cause.getMessage());
-                } else if (isNewReason) {
-                    LOG.error(
-                            "partition {} is offline until its log can be opened, which is tried every {} s: {}",
-                            slot,
-                            TimeUnit.NANOSECONDS.toSeconds(retryNs),
-                            cause.getMessage());
-                }
-                boolean mayPassSoon = isTransient && isNewReason;
-                if (!mayPassSoon && mustBeReplaced(slot, isTransient)) replication.onUnopened(slot.id, isTransient);
-                loop.schedule(retryNs, () -> retryOpening(slot));
-            }
+    private void fail(PartitionSlot slot, IOException cause) {
+        boolean isTransient = cause instanceof TransientDiskException;
+        long retryNs = isTransient ? TRANSIENT_RETRY_NS : RETRY_NS;
+        on(slot, Signal.FAILED);
+        boolean isNewReason = slot.fail(cause.toString());
+        if (isNewReason && cause instanceof OfflineLogDirException) {
+            LOG.error("partition {} is offline: {}", slot, cause.getMessage());
+        } else if (isNewReason) {
+            LOG.error(
+                    "partition {} is offline until its log can be opened, which is tried every {} s: {}",
+                    slot,
+                    TimeUnit.NANOSECONDS.toSeconds(retryNs),
+                    cause.getMessage());
         }
+        boolean mayPassSoon = isTransient && isNewReason;
+        if (!mayPassSoon && mustBeReplaced(slot, isTransient)) replication.onUnopened(slot.id, isTransient);
+        loop.schedule(retryNs, () -> onReleased(slot));
     }
 
     /// Whether the other replicas have to do without this one, which cannot be opened. After a failure that passes
@@ -255,47 +265,49 @@ final class PartitionLifecycle {
     private void onLogReady(PartitionSlot slot, Log log) {
         var topic = image.get().topic(slot.id.topicId()).orElseThrow();
         // a partition has no high watermark on the disk if it went dormant with a single replica
-        if (slot.dormant != null && !slot.dormant.leadership().isSingleReplica())
-            log.checkpointHighWatermark(slot.dormant.highWatermark());
+        if (slot.dormant() != null && !slot.dormant().leadership().isSingleReplica())
+            log.checkpointHighWatermark(slot.dormant().highWatermark());
         var partition = new Partition(
                 slot.id, slot.topic, log, leadership(topic, slot), config(topic, slot), replication, slot.metrics);
         slot.metrics.registerSize(slot.id.index(), partition.metrics()::sizeBytes);
         slot.earlierRecords = null;
-        partitions.onOpened(slot, partition);
+
         if (slot.clearFailure()) LOG.info("partition {} is open again", partition);
+        on(slot, new ReplicaState.Opened(partition));
+        if (!partition.leadership().isLocalReplica()) stopReplica(slot);
+        else if (slot.partition() == partition) slot.completeWaiters(new LookupResult.Local(partition));
+    }
+
+    private void serve(Partition partition) {
         directoryMoves.onOpened(partition);
         partition.role().startEpoch();
-        dormancy.end(slot);
-        if (!partition.leadership().isLocalReplica()) stopReplica(slot);
-        else if (slot.partition == partition) slot.completeWaiters(new LookupResult.Local(partition));
     }
 
     /// Stops a partition of which this node is not a replica any more; [MovedReplicaDeletion] deletes its files.
     void stopReplica(PartitionSlot slot) {
-        if (slot.dormant != null) stopDormant(slot, slot.dormant);
-        var partition = slot.partition;
-        if (partition == null) return;
+        var dormant = slot.dormant();
+        if (dormant != null
+                && dormant.log().hasFiles()
+                && new Removal.Unassignment(dormant, image.get()).keepsRecords())
+            dormant.log().directory().strays().markConflictSoon(slot.name());
+        // any other replica is stopped when its log has been found or opened
+        if (slot.replica() != null) on(slot, Signal.UNASSIGNED);
+    }
+
+    private void closeUnassigned(PartitionSlot slot, Partition partition) {
         LOG.info("this node is not a replica of partition {} any more", partition);
-        partitions.onClosed(slot);
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        boolean mayBeUnique = mayBeUnique(partition);
-        LogDirectory.BlockingOperation close = log -> {
-            if (mayBeUnique) context.logDirectories().of(log).strays().markConflict(log);
+        boolean keepsRecords = new Removal.Unassignment(partition, image.get()).keepsRecords();
+        BlockingOperation close = log -> {
+            if (keepsRecords) context.logDirectories().of(log).strays().markConflict(log);
             log.close();
         };
-        context.logDirectories().runBlocking(partition.log(), close, loop, _ -> onLogClosed(slot));
+        context.logDirectories().runBlocking(partition.log(), close, loop, _ -> onReleased(slot));
     }
 
-    private void stopDormant(PartitionSlot slot, DormantReplica replica) {
-        if (replica.log().hasFiles() && mayBeUnique(replica))
-            replica.log().directory().strays().markConflictSoon(slot.name());
-        if (!slot.isStarted) remove(slot);
-        dormancy.end(slot);
-    }
-
-    /// After a skip, the quorum may have lost the assignment instead of moving the partition.
-    private boolean mayBeUnique(Replica replica) {
-        return new GuessedHistory(image.get()).mayHaveForgotten(replica.id(), replica.state());
+    private void suspend(PartitionSlot slot, Partition partition, Errors code) {
+        on(slot, Signal.SUSPENDED);
+        partition.stop(code);
     }
 
     /// Truncates or restarts the log of a replica on a file thread. Meanwhile the partition is not open;
@@ -303,42 +315,35 @@ final class PartitionLifecycle {
     private void truncateOrRestart(Partition partition, FollowerState.Action action) {
         var slot = slotOf(partition);
         if (slot == null) return;
-        LogDirectory.BlockingOperation operation = switch (action) {
-            case FollowerState.Action.Truncate(long end)
-            when TruncationGuard.hasMissedComparison(partition) ->
-                log -> {
-                    TruncationGuard.save(log, end);
-                    log.truncateTo(end);
-                };
-            case FollowerState.Action.Truncate(long end) -> log -> log.truncateTo(end);
-            case FollowerState.Action.Restart(long start, var producers)
-            when TruncationGuard.mayHaveUnconsumedRecords(partition) ->
-                log -> {
-                    TruncationGuard.save(log, log.startOffset());
-                    log.truncateFullyAndStartAt(start, producers);
-                };
+        BlockingOperation operation = switch (action) {
+            case FollowerState.Action.Truncate(long end) ->
+                saving(new Removal.Truncation(partition), end, log -> log.truncateTo(end));
             case FollowerState.Action.Restart(long start, var producers) ->
-                log -> log.truncateFullyAndStartAt(start, producers);
+                saving(
+                        new Removal.Restart(partition),
+                        partition.log().startOffset(),
+                        log -> log.truncateFullyAndStartAt(start, producers));
             case FollowerState.Action.StartAnew _ -> Log::startAnew;
             case FollowerState.Action.SkipTo(long start) -> log -> skipTo(log, start);
             case FollowerState.Action.Continue _, FollowerState.Action.Backoff _ -> _ -> {};
         };
-        partitions.onClosed(slot);
-        partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+        suspend(slot, partition, Errors.NOT_LEADER_OR_FOLLOWER);
         context.logDirectories().runBlocking(partition.log(), operation, loop, opened -> {
-            if (isDeleted(slot)) {
-                deleteLog(slot);
-                return;
+            if (opened instanceof LogOpenResult.Failed(var cause) && !isDeleted(slot)) {
+                LOG.warn("the log of {} could not be truncated, and is opened again", partition, cause);
+                partition.close();
             }
-            switch (opened) {
-                case LogOpenResult.Ready(Log log) -> onLogReady(slot, log);
-                case LogOpenResult.Failed(var cause) -> {
-                    LOG.warn("the log of {} could not be truncated, and is opened again", partition, cause);
-                    partition.close();
-                    retryOpening(slot);
-                }
-            }
+            if (opened instanceof LogOpenResult.Ready(var log) && !isDeleted(slot)) onLogReady(slot, log);
+            else onReleased(slot);
         });
+    }
+
+    private static BlockingOperation saving(Removal removal, long firstOffset, BlockingOperation truncation) {
+        if (!removal.keepsRecords()) return truncation;
+        return log -> {
+            TruncationGuard.save(log, firstOffset);
+            truncation.run(log);
+        };
     }
 
     private static void skipTo(Log log, long start) throws IOException {
@@ -353,14 +358,12 @@ final class PartitionLifecycle {
         loop.execute(() -> {
             var slot = slotOf(partition);
             if (slot == null) return;
-            partitions.onClosed(slot);
-            partition.stop(Errors.KAFKA_STORAGE_ERROR);
+            suspend(slot, partition, Errors.KAFKA_STORAGE_ERROR);
             partition.close();
             // a leader that returned at once would meet the same defect again, and no other replica would take over
-            if (partition.failure() instanceof BrokenInvariantException broken)
-                onOpened(slot, new LogOpenResult.Failed(broken));
+            if (partition.failure() instanceof BrokenInvariantException broken) fail(slot, broken);
             else if (isUnwritable(slot, partition)) pause(slot, partition);
-            else retryOpening(slot);
+            else onReleased(slot);
         });
     }
 
@@ -376,20 +379,12 @@ final class PartitionLifecycle {
     /// A leader that returned at once would rejoin the ISR before the next record, and hold up its commit.
     private void pause(PartitionSlot slot, Partition partition) {
         if (mustBeReplaced(slot, true)) replication.onUnopened(slot.id, true);
-        onOpened(slot, new LogOpenResult.Failed(Objects.requireNonNull(partition.failure())));
+        fail(slot, Objects.requireNonNull(partition.failure()));
     }
 
-    /// A file thread has closed the log of a partition that was open.
-    private void onLogClosed(PartitionSlot slot) {
-        if (isDeleted(slot)) deleteLog(slot);
-        else retryOpening(slot);
-    }
-
-    private void retryOpening(PartitionSlot slot) {
-        if (partitions.find(slot.id) != slot) return;
-        slot.isStarted = false;
-        if (isLocalReplica(slot)) open(slot);
-        else remove(slot);
+    private void onReleased(PartitionSlot slot) {
+        var removal = isDeleted(slot) ? Work.DELETE : Work.REMOVE;
+        on(slot, new ReplicaState.Released(isLocalReplica(slot) ? Work.OPEN : removal));
     }
 
     private boolean isLocalReplica(PartitionSlot slot) {
@@ -400,10 +395,10 @@ final class PartitionLifecycle {
     }
 
     /// Removes a partition of which this node is not a replica any more.
-    private void remove(PartitionSlot slot) {
+    private void remove(PartitionSlot slot, ReplicaState before) {
         if (partitions.remove(slot)) {
             directoryMoves.cancel(slot.id);
-            if (slot.mayHaveFiles()) movedReplicas.add(slot.id, slot.topic);
+            if (mayHaveFiles(slot, before)) movedReplicas.add(slot.id, slot.topic);
         }
         slot.completeWaiters(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
     }
@@ -416,9 +411,9 @@ final class PartitionLifecycle {
         if (deleted == null) return;
         if (image.get().topic(deleted.name).isEmpty()) deleted.metrics.removeTopic();
         for (var slot : deleted.slots) {
-            if (slot == null || slot.dormant == null) continue;
-            slot.deleteDelayMs = slot.dormant.config().log().fileDeleteDelayMs();
-            dormancy.end(slot);
+            if (slot == null || slot.dormant() == null) continue;
+            slot.deleteDelayMs = slot.dormant().config().log().fileDeleteDelayMs();
+            on(slot, Signal.WOKEN);
         }
         delete(deleted, 0);
     }
@@ -433,8 +428,7 @@ final class PartitionLifecycle {
         for (int index = first; index < end; index++) {
             var slot = deleted.slots[index];
             if (slot == null) continue;
-            if (slot.partition != null) slot.partition.stop(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-            if (!slot.isLogOnFileThread()) deleteLog(slot);
+            on(slot, Signal.TOPIC_DELETED);
             if (index >= newPartitionCount) deleted.metrics.removeSize(index);
         }
         if (end < deleted.slots.length) loop.execute(() -> delete(deleted, end));
@@ -444,12 +438,17 @@ final class PartitionLifecycle {
         return image.get().topic(slot.id.topicId()).isEmpty();
     }
 
-    /// Deletes the files of a partition whose topic is deleted. Called once, and not while a file thread works on
-    /// the log.
-    private void deleteLog(PartitionSlot slot) {
+    /// Deletes the files of a partition whose topic is deleted.
+    private void deleteLog(PartitionSlot slot, ReplicaState before) {
+        if (before instanceof Open(var partition)) partition.stop(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         directoryMoves.cancel(slot.id);
-        if (slot.mayHaveFiles()) context.logDirectories().delete(slot.id, slot.topic, slot.deleteDelayMs);
+        if (mayHaveFiles(slot, before)) context.logDirectories().delete(slot.id, slot.topic, slot.deleteDelayMs);
         slot.completeWaiters(new LookupResult.Unavailable(Errors.UNKNOWN_TOPIC_ID));
+    }
+
+    private static boolean mayHaveFiles(PartitionSlot slot, ReplicaState state) {
+        boolean isUntouched = state instanceof ReplicaState.Queued || state instanceof ReplicaState.Dormant;
+        return !isUntouched || slot.earlierRecords != EarlierRecords.POSSIBLE;
     }
 
     private PartitionLeadership leadership(Topic topic, PartitionSlot slot) {
@@ -457,6 +456,6 @@ final class PartitionLifecycle {
     }
 
     private TopicConfig config(Topic topic, PartitionSlot slot) {
-        return slot.dormant != null ? slot.dormant.config() : latestConfig.get(image.get(), topic.name());
+        return slot.dormant() != null ? slot.dormant().config() : latestConfig.get(image.get(), topic.name());
     }
 }

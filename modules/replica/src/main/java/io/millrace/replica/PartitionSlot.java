@@ -10,8 +10,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one partition in its [Shard]: queued, dormant, being opened, open, being truncated or closed by a
-/// file thread, or failed. Requests for the partition wait here until it is open. Belongs to the shard's loop.
+/// One partition in its [Shard]: its [ReplicaState], what it remembers of earlier states, and the requests that wait
+/// until it is open. Belongs to the shard's loop.
 final class PartitionSlot {
 
     /// A partition with pauses of up to this power of two times `partition.idle.ms` ends up staying open.
@@ -21,19 +21,7 @@ final class PartitionSlot {
     final String topic;
     final TopicMetrics metrics;
 
-    /// Null unless the partition is open.
-    @Nullable
-    Partition partition;
-
-    /// Set from when the log begins to close until it is open again.
-    @Nullable
-    DormantReplica dormant;
-
-    /// Whether opening has started, even if it has ended since. False again before a retry, and while dormant.
-    boolean isStarted;
-
-    /// Whether the log has been asked for since it last began to go dormant.
-    boolean isRequested;
+    private ReplicaState state = new ReplicaState.Queued(true);
 
     /// `EXPECTED` if it went dormant with files, `POSSIBLE` without; null if its log has been open since.
     @Nullable
@@ -51,14 +39,13 @@ final class PartitionSlot {
 
     private @Nullable List<Promise<Boolean>> loadWaiters;
 
-    private boolean hasFailed;
-
     /// Where the log ended when it last failed; -1 if it has not.
     private long failedAtOffset = -1;
 
     /// Why the log could not be opened the last time; empty when it could.
     private String failureReason = "";
-    private List<Promise<LookupResult>> waiters = new ArrayList<>();
+    /// Null while nothing waits, as for most dormant replicas.
+    private @Nullable List<Promise<LookupResult>> waiters;
 
     /// @param topic the name of the topic
     PartitionSlot(PartitionId id, String topic, TopicMetrics metrics) {
@@ -67,18 +54,42 @@ final class PartitionSlot {
         this.metrics = metrics;
     }
 
+    /// Changes the state, and returns the work that [PartitionLifecycle] has to do for that.
+    ReplicaState.Work apply(ReplicaState.Event event) {
+        var transition = state.on(event);
+        state = transition.next();
+        return transition.work();
+    }
+
+    ReplicaState state() {
+        return state;
+    }
+
+    /// Null unless the partition is open.
+    @Nullable
+    Partition partition() {
+        return state instanceof ReplicaState.Open(var partition) ? partition : null;
+    }
+
+    @Nullable
+    DormantReplica dormant() {
+        return state.dormant();
+    }
+
     /// Completes when the partition is open, or cannot be opened.
     Promise<LookupResult> whenOpen() {
-        if (hasFailed) return Promise.completed(new LookupResult.Unavailable(Errors.KAFKA_STORAGE_ERROR));
-        if (partition != null) return Promise.completed(new LookupResult.Local(partition));
+        if (hasFailed()) return Promise.completed(new LookupResult.Unavailable(Errors.KAFKA_STORAGE_ERROR));
+        if (state instanceof ReplicaState.Open(var partition))
+            return Promise.completed(new LookupResult.Local(partition));
         var promise = new Promise<LookupResult>();
+        if (waiters == null) waiters = new ArrayList<>();
         waiters.add(promise);
         return promise;
     }
 
     /// Completes when the partition is open or dormant, or cannot be opened.
     Promise<Boolean> whenLoaded() {
-        if (hasFailed || replica() != null) return Promise.completed(true);
+        if (hasFailed() || replica() != null) return Promise.completed(true);
         var promise = new Promise<Boolean>();
         if (loadWaiters == null) loadWaiters = new ArrayList<>();
         loadWaiters.add(promise);
@@ -97,14 +108,10 @@ final class PartitionSlot {
         shortSleeps = wasShort ? Math.min(shortSleeps + 1, MAX_SHORT_SLEEPS) : 0;
     }
 
-    boolean mayHaveFiles() {
-        return isRequested || earlierRecords != EarlierRecords.POSSIBLE;
-    }
-
     /// Null unless it is open or dormant.
     @Nullable
     Replica replica() {
-        return partition != null ? partition : dormant;
+        return partition() != null ? partition() : dormant();
     }
 
     PartitionName name() {
@@ -113,30 +120,19 @@ final class PartitionSlot {
 
     /// The look-up has timed out.
     void removeWaiter(Promise<LookupResult> promise) {
-        waiters.remove(promise);
+        if (waiters != null) waiters.remove(promise);
     }
 
     /// Completes all waiting look-ups.
     void completeWaiters(LookupResult result) {
         var completed = waiters;
-        waiters = new ArrayList<>();
-        completed.forEach(promise -> promise.complete(result));
+        waiters = null;
+        if (completed != null) completed.forEach(promise -> promise.complete(result));
         onLoaded();
     }
 
-    /// A file thread begins to open the log.
-    void markOpening() {
-        isStarted = true;
-        hasFailed = false;
-    }
-
     boolean hasFailed() {
-        return hasFailed;
-    }
-
-    /// Whether a file thread is working on the log, and will return it.
-    boolean isLogOnFileThread() {
-        return isStarted && partition == null && !hasFailed;
+        return state instanceof ReplicaState.Failed;
     }
 
     /// The log could not be opened.
@@ -145,7 +141,7 @@ final class PartitionSlot {
     boolean fail(String reason) {
         boolean isNewReason = !reason.equals(failureReason);
         failureReason = reason;
-        hasFailed = true;
+
         completeWaiters(new LookupResult.Unavailable(Errors.KAFKA_STORAGE_ERROR));
         return isNewReason;
     }

@@ -150,7 +150,7 @@ public final class Shard {
     /// The partition, or null if it is not open on this shard now; see [#find].
     public @Nullable Partition partitionIfOpen(Uuid topic, int index) {
         var slot = localPartitions.find(topic, index);
-        return slot == null ? null : slot.partition;
+        return slot == null ? null : slot.partition();
     }
 
     /// The replica, open or dormant; null if it is neither now. Wakes nothing.
@@ -186,7 +186,7 @@ public final class Shard {
     /// Opens a partition for background work if it is dormant, behind the partitions that clients wait for.
     public void wakeSoon(PartitionId id) {
         var slot = localPartitions.find(id);
-        if (slot != null && slot.dormant != null)
+        if (slot != null && slot.dormant() != null)
             lifecycle.dormancy().schedule().wakeSoon(slot);
     }
 
@@ -206,9 +206,9 @@ public final class Shard {
     public Promise<LookupResult> find(Uuid topic, int index) {
         var slot = localPartitions.find(topic, index);
         if (slot == null) return Promise.completed(new LookupResult.Unavailable(lookupError(topic, index)));
-        if (slot.partition != null) slot.partition.usage().onUsed();
+        if (slot.partition() != null) slot.partition().usage().onUsed();
         lifecycle.open(slot);
-        if (slot.isLogOnFileThread() && hasHandedOver(slot.id))
+        if (slot.state().isOnFileThread() && hasHandedOver(slot.id))
             return Promise.completed(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
         return slot.whenOpen();
     }
@@ -275,8 +275,8 @@ public final class Shard {
             for (var slot : localPartitions.ofTopic(topic.id())) {
                 if (topic.partitions().get(slot.id.index()).hasLeader()) continue;
                 if (slot.hasFailed()) logs.put(slot.id, LogPosition.UNAVAILABLE);
-                if (slot.dormant != null) logs.put(slot.id, slot.dormant.logPosition());
-                var partition = slot.partition;
+                if (slot.dormant() != null) logs.put(slot.id, slot.dormant().logPosition());
+                var partition = slot.partition();
                 if (partition == null || partition.isOffline()) continue;
                 if (partition.leadership().isInSyncOrEligible() || partition.durableEnd() >= partition.logEndOffset())
                     logs.put(slot.id, partition.role().logPosition());
@@ -309,7 +309,7 @@ public final class Shard {
         for (var id : changedRemoteLogs) {
             var slot = localPartitions.find(id);
             if (slot == null) continue;
-            if (slot.partition != null) slot.partition.tiers().onRemoteLogChanged();
+            if (slot.partition() != null) slot.partition().tiers().onRemoteLogChanged();
             else lifecycle.dormancy().review(slot);
         }
         lifecycle.dormancy().onImage(before, delta.nodesChanged());
@@ -336,16 +336,16 @@ public final class Shard {
         } else if (slot == null) {
             lifecycle.load(
                     localPartitions.addTopic(topic, context.metrics()).addSlot(new PartitionId(topic.id(), index)));
-        } else if (slot.partition != null) {
-            slot.partition.role().updateLeadership(PartitionLeadership.of(context, image, topic, index));
-        } else if (slot.dormant != null) {
+        } else if (slot.partition() != null) {
+            slot.partition().role().updateLeadership(PartitionLeadership.of(context, image, topic, index));
+        } else if (slot.dormant() != null) {
             lifecycle
                     .dormancy()
                     .update(
                             slot,
-                            slot.dormant,
+                            slot.dormant(),
                             PartitionLeadership.of(context, image, topic, index),
-                            slot.dormant.config());
+                            slot.dormant().config());
         }
     }
 
@@ -384,8 +384,8 @@ public final class Shard {
         var config = context.config(image, topic.name());
         for (var slot : slots) {
             var leadership = PartitionLeadership.of(context, image, topic, slot.id.index());
-            if (slot.dormant != null) lifecycle.dormancy().update(slot, slot.dormant, leadership, config);
-            var partition = slot.partition;
+            if (slot.dormant() != null) lifecycle.dormancy().update(slot, slot.dormant(), leadership, config);
+            var partition = slot.partition();
             if (partition == null) continue;
             partition.configure(config);
             partition.role().updateLeadership(leadership);

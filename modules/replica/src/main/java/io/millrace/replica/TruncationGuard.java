@@ -79,13 +79,6 @@ final class TruncationGuard {
         return Math.max(partition.highWatermark(), Math.min(compactedEnd, partition.logEndOffset()));
     }
 
-    /// Whether this log may have records that no consumer got, although the leader has deleted their offsets.
-    static boolean mayHaveUnconsumedRecords(Partition partition) {
-        return hasMissedComparison(partition)
-                && !partition.config().consumers().isEmpty()
-                && partition.log().startOffset() < partition.logEndOffset();
-    }
-
     /// Whether the leader was chosen without this replica and without proof. Then records above the high watermark of
     /// this replica may be committed: after a crash, it is a few seconds old.
     static boolean hasMissedComparison(Partition partition) {

@@ -102,7 +102,7 @@ public final class WakeSchedule {
     /// Called about once a second.
     void checkMaintenance() {
         for (var slot : maintenance.takeDue(nowMs())) {
-            long dueInMs = dueInMs(Objects.requireNonNull(slot.dormant));
+            long dueInMs = dueInMs(Objects.requireNonNull(slot.dormant()));
             if (dueInMs <= 0) wakeSoon(slot);
             else put(maintenance, slot, dueInMs);
         }

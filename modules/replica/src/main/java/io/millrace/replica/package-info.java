@@ -15,6 +15,7 @@
 ///   [PartitionMaintenance], [PartitionMetrics]
 /// - Features that take part in appends: [PartitionExtension], which `replica.view` and `queue.delay` implement
 /// - The partitions of one event loop: [Shard], [Shards], [PerShard], [LocalPartitions], [PartitionSlot],
+///   [ReplicaState], [Removal],
 ///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicaDeletion], [DirectoryMoves]
 /// - Partitions without traffic: [Replica], [DormantReplica], [Dormancy], [PartitionUsage], [WakeSchedule],
 ///   [LogSearch], [LeaderNotices], [NoticeHandler]
