@@ -46,7 +46,9 @@ public record EditableFile(Predicate<byte[]> isValid) implements RedundantFile.C
 
     @Override
     public void write(Disk disk, Path copy, boolean isBackup, ByteBuffer content) throws IOException {
-        AtomicTextFile.replacePrivate(disk, copy, isBackup ? withChecksum(content.array()) : content.array());
+        byte[] bytes = new byte[content.limit()];
+        content.get(0, bytes);
+        AtomicTextFile.replacePrivate(disk, copy, isBackup ? withChecksum(bytes) : bytes);
         // a restored file must not look edited
         if (isEdited(disk, copy)) disk.setModifiedMs(copy, disk.modifiedMs(RedundantFile.backupOf(copy)));
     }

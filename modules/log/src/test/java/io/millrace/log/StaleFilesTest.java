@@ -117,44 +117,42 @@ class StaleFilesTest {
             var log = rig.log();
             long offset = random.nextLong(log.startOffset(), log.endOffset() + 1);
             rig.clock.advance(10);
-            switch (random.nextInt(24)) {
+            return switch (random.nextInt(24)) {
                 case 0, 1, 2, 3, 4 -> {
                     table.roll();
-                    return "roll";
+                    yield "roll";
                 }
-                case 5, 6, 7 -> {
-                    return "compact " + table.clean().outcome();
-                }
+                case 5, 6, 7 -> "compact " + table.clean().outcome();
                 case 8 -> {
                     log.advanceStartOffset(offset);
                     log.applyRetention();
-                    return "delete";
+                    yield "delete";
                 }
                 case 9 -> {
                     log.truncateTo(offset);
                     epoch++;
-                    return "truncate";
+                    yield "truncate";
                 }
                 case 10 -> {
                     log.truncateFullyAndStartAt(log.endOffset() + random.nextInt(2), null);
-                    return "skip";
+                    yield "skip";
                 }
                 case 11 -> {
                     rig.close();
                     rig.open();
-                    return "restart";
+                    yield "restart";
                 }
                 case 12 -> {
                     rig.logDirectory().delete(rig.topicId, LogFixture.TOPIC, 0);
                     rig.topicId = new Uuid(random.nextLong(), random.nextLong());
                     rig.openLog();
-                    return "create again";
+                    yield "create again";
                 }
                 default -> {
                     append();
-                    return "append";
+                    yield "append";
                 }
-            }
+            };
         }
 
         private void append() throws IOException {

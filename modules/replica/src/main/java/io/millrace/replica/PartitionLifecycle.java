@@ -91,7 +91,7 @@ final class PartitionLifecycle {
     void on(PartitionSlot slot, ReplicaState.Event event) {
         var before = slot.state();
         var work = slot.apply(event);
-        if (slot.state() == before) return;
+        if (work == Work.NONE && slot.state().equals(before)) return;
         var dormant = slot.dormant();
         partitions.onStateChanged(slot);
         if (dormant != null && before.dormant() == null) {

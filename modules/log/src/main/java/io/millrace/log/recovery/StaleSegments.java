@@ -74,7 +74,9 @@ final class StaleSegments {
             delete(segments.headMap(base, true), "the log starts at offset " + startOffset);
             return;
         }
-        delete(segments.subMap(base, false, end.offset(), false), "its offsets belong to " + segment);
+        delete(
+                segments.subMap(base, false, end.offset(), false),
+                "its offsets belong to the segment at offset " + base);
         var next = segments.higherEntry(base);
         if (next == null || end.offset() < durablePoint) return;
         boolean isAdjacent = next.getKey() == end.offset();
@@ -118,7 +120,10 @@ final class StaleSegments {
 
     private void delete(Map<Long, Segment> stale, String reason) throws IOException {
         for (var segment : stale.values()) {
-            LOG.warn("segment {} is out of date, and is deleted: {}", segment, reason);
+            LOG.warn(
+                    "segment {} is out of date, and is deleted: {}",
+                    segment.files().recordFile(),
+                    reason);
             segment.files().renameForDeletion();
         }
         stale.clear();
@@ -129,10 +134,7 @@ final class StaleSegments {
         var stale = segments.tailMap(first.baseOffset(), true);
         for (var segment : stale.descendingMap().values()) {
             var kept = LogFileNames.of(dir.path(), segment.baseOffset(), LogFileNames.TRUNCATED_SUFFIX);
-            LOG.warn(
-                    "segment {} is from before a truncation, or of an earlier topic: it is set aside as {}",
-                    segment,
-                    kept);
+            LOG.warn("a segment from before a truncation, or of an earlier topic, is set aside as {}", kept);
             dir.disk().rename(segment.files().recordFile(), kept);
         }
         stale.clear();

@@ -217,11 +217,11 @@ class MutationTest {
                         "run",
                         new EmptyBody()),
                 new Mutation(
-                        "complete a segment swap without deleting the replaced segments",
+                        "discard a compacted segment whose originals are deleted",
                         "R18 R1",
                         "log.recovery.SwapRecovery",
-                        "deleteReplaced",
-                        new EmptyBody()),
+                        "isRedundant",
+                        new ReturnValue(true)),
                 new Mutation(
                         "treat an older marker as the end of a transaction",
                         "R18",
