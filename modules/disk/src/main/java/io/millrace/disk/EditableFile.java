@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
-/// The format of a [RedundantFile] that people and other programs change without its backup. So the backup counts only
-/// if the file is missing, invalid, or differs in a single bit. Only the backup has a checksum, and only the owner can
-/// read the copies.
+/// The format of a [RedundantFile] that people and other programs change without its backup. So the backup counts
+/// only if the file is missing, invalid, or differs in a single bit. Only the backup has a checksum, and only the
+/// owner can read the copies.
 ///
 /// @param isValid whether a content has the format of the file
 public record EditableFile(Predicate<byte[]> isValid) implements RedundantFile.Codec<ByteBuffer> {
@@ -29,7 +29,8 @@ public record EditableFile(Predicate<byte[]> isValid) implements RedundantFile.C
         at(disk, path, _ -> true).write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// Whether a program has written a file after its backup. A disk that corrupts a file does not change its time.
+    /// Whether a program has written a file after its backup. A disk that corrupts a file does not change its
+    /// time.
     public static boolean isEdited(Disk disk, Path path) throws IOException {
         var backup = RedundantFile.backupOf(path);
         return disk.exists(path) && disk.exists(backup) && disk.modifiedMs(path) > disk.modifiedMs(backup);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A small file whose content cannot be derived from other files, and its backup beside it. It does no harm if either
-/// copy is corrupt, missing or out of date. Used by one thread at a time.
+/// A small file whose content cannot be derived from other files, and its backup beside it. It does no harm if
+/// either copy is corrupt, missing or out of date. Used by one thread at a time.
 ///
 /// @param <T> the content; copies agree if their contents are equal
 public record RedundantFile<T>(Disk disk, Path path, Codec<T> codec) {

@@ -5,7 +5,7 @@
 ///
 /// - **Responsible for** files, directories, syncs, free space, open files, the page cache, uptime.
 /// - **Not responsible for** records, offsets, partitions.
-/// - **Used by** `logdir` and `log`, and by modules in higher layers that store small files or pass on a [FileSlice].
+/// - **Used by** `logdir` and `log`, and by higher modules that store small files or pass on a [FileSlice].
 /// - **Thread** every type is thread-safe unless it says otherwise. Blocking calls run on the threads of
 ///   [FileIoExecutor].
 ///

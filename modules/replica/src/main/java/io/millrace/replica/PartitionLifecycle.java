@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Passes events to the [ReplicaState] of each partition of a shard, and does the work that follows. File threads open,
-/// truncate and close the logs. Belongs to the shard's loop.
+/// Passes events to the [ReplicaState] of each partition of a shard, and does the work that follows. File threads
+/// open, truncate and close the logs. Belongs to the shard's loop.
 ///
 /// When a file thread returns a log, the metadata may have changed: the topic may be deleted, or this node may not
 /// be a replica any more. So that is checked each time.
@@ -367,8 +367,8 @@ final class PartitionLifecycle {
         });
     }
 
-    /// Whether a log can be opened but not written, as without permission, while other replicas can serve it. A full
-    /// disk concerns the whole node.
+    /// Whether a log can be opened but not written, as without permission, while other replicas can serve it. A
+    /// full disk concerns the whole node.
     private boolean isUnwritable(PartitionSlot slot, Partition partition) {
         return partition.failure() instanceof TransientDiskException
                 && context.logDirectories().of(partition.log()).hasSpace()

@@ -10,8 +10,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// One partition in its [Shard]: its [ReplicaState], what it remembers of earlier states, and the requests that wait
-/// until it is open. Belongs to the shard's loop.
+/// One partition in its [Shard]: its [ReplicaState], what it remembers of earlier states, and the requests that
+/// wait until it is open. Belongs to the shard's loop.
 final class PartitionSlot {
 
     /// A partition with pauses of up to this power of two times `partition.idle.ms` ends up staying open.

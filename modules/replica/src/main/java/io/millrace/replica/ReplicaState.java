@@ -2,7 +2,8 @@ package io.millrace.replica;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a replica is in its life on this node. [#on] has all transitions, and [PartitionLifecycle] does their work.
+/// Where a replica is in its life on this node. [#on] has all transitions, and [PartitionLifecycle] does their
+/// work.
 ///
 /// Invariant: no work begins while a file thread has the log. The thread's return is an event.
 sealed interface ReplicaState {

@@ -15,9 +15,8 @@ record SegmentEnd(long offset, int epoch) {
 
     /// Reads the headers, and verifies the batches that go beyond `nextBase`.
     ///
-    /// No checksum covers the base offset of a batch. So a last batch that follows a gap may be corrupt, and counts
-    /// only
-    /// if `isExpected` accepts its end, and the time index names an existing batch.
+    /// No checksum covers the base offset of a batch. So a last batch that follows a gap may be corrupt, and
+    /// counts only if `isExpected` accepts its end, and the time index names an existing batch.
     static SegmentEnd read(Disk disk, Segment segment, long nextBase, LongPredicate isExpected) throws IOException {
         var certain = new SegmentEnd(segment.baseOffset(), -1);
         var last = certain;

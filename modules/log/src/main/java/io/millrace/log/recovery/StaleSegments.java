@@ -14,11 +14,12 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes segments that the log had deleted, and that are back because its directory was copied over an earlier copy.
+/// Removes segments that the log had deleted, and that are back because its directory was copied over an earlier
+/// copy.
 ///
-/// The [SegmentCheckpoint] alone cannot tell: it is written some time after a roll, a compaction or a truncation. So a
-/// segment goes only if the batches of its predecessor contradict it, or if it is before the start offset. Segments
-/// after a gap at the end are left to [LogRecovery].
+/// The [SegmentCheckpoint] alone cannot tell: it is written some time after a roll, a compaction or a truncation.
+/// So a segment goes only if the batches of its predecessor contradict it, or if it is before the start offset.
+/// Segments after a gap at the end are left to [LogRecovery].
 final class StaleSegments {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleSegments.class);

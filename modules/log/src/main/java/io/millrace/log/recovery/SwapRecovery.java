@@ -83,8 +83,8 @@ final class SwapRecovery {
         disk.syncDirectory(dir);
     }
 
-    /// Whether intact segments have all that the log has of these offsets. Then either the replacement has not begun,
-    /// or the `.swap` file is from an earlier copy of the directory, and would undo later changes.
+    /// Whether intact segments have all that the log has of these offsets. Then either the replacement has not
+    /// begun, or the `.swap` file is from an earlier copy of the directory, and would undo later changes.
     private boolean isRedundant(long base, long end) throws IOException {
         var points = partitionDir.checkpoints();
         var bases = LogFileNames.offsetsOf(disk.list(dir), LogFileNames.LOG_SUFFIX);

@@ -56,8 +56,7 @@ record RatisSegment(Path path, long first, long last) {
     }
 
     /// Whether the log has deleted or renamed this segment before it wrote `other`. Such a file is back if the
-    /// directory
-    /// was copied over an earlier copy.
+    /// directory was copied over an earlier copy.
     boolean isSupersededBy(RatisSegment other) throws IOException {
         if (equals(other) || other.first > last) return false;
         var own = readEntries();
