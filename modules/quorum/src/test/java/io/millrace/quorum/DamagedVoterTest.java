@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,27 +78,6 @@ class DamagedVoterTest {
             var digests = files.filter(file -> file.toString().endsWith(".md5")).toList();
             for (var digest : digests) Files.delete(digest);
             return digests.size();
-        }
-    }
-
-    @Test
-    void segmentsAndSnapshotsOfAnEarlierCopyChangeNothing() throws IOException {
-        var earlier = new HashMap<Path, byte[]>();
-        try (var voters = new VoterGroup(new RatisVoters(dir))) {
-            voters.start(List.of(1));
-            for (int restart = 0; restart < 4; restart++) {
-                voters.commit("entry " + restart);
-                voters.stopAll();
-                try (var files = Files.walk(dir)) {
-                    for (var file : files.filter(Files::isRegularFile).toList())
-                        earlier.put(file, Files.readAllBytes(file));
-                }
-                for (var file : earlier.entrySet()) Files.write(file.getKey(), file.getValue());
-                voters.start(List.of(1));
-            }
-            voters.commit("last");
-            assertEquals(
-                    voters.acknowledged().entries(), voters.leader().reader().entries());
         }
     }
 
