@@ -26,7 +26,8 @@ pods, or scaling would restart them.
   value: {{ join "," $hosts }}
 {{- if int $values.controllers.replicas }}
 - {name: ROLE, value: {{ $pool.role }}}
-{{- if or $values.controllers.exclusive ($values.restore).enabled }}
+{{- /* A broker gives up its vote only while the controllers run, so `exclusive` must not restart them. */}}
+{{- if or (and $values.controllers.exclusive (eq $pool.role "broker")) ($values.restore).enabled }}
 - {name: CHANGE_ROLES, value: "true"}
 {{- end }}
 {{- end }}

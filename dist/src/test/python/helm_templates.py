@@ -112,6 +112,8 @@ class ChartTest(unittest.TestCase):
     def test_brokers_give_up_their_votes_only_on_request(self):
         self.assertIn("process.roles.change=false", start({"controllers": {"replicas": 3}}))
         self.assertIn("process.roles.change=true", start({"controllers": {"replicas": 3, "exclusive": True}}))
+        before, after = (render({"controllers": {"replicas": 3, "exclusive": value}}) for value in (False, True))
+        self.assertEqual(before["StatefulSet", "events-controller"], after["StatefulSet", "events-controller"])
 
     def test_wrong_values_are_refused(self):
         for values, message in [
