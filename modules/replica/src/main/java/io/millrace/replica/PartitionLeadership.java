@@ -95,7 +95,8 @@ record PartitionLeadership(int nodeId, PartitionState state, int minInSync) {
     /// could restore them. In the first leader epoch there may be no log yet.
     EarlierRecords earlierRecords() {
         if (!isInSyncOrEligible()) return EarlierRecords.UNNEEDED;
-        return epoch() > 0 && state.replicas().size() > 1 ? EarlierRecords.EXPECTED : EarlierRecords.POSSIBLE;
+        boolean isNew = epoch() == 0 || state.partitionEpoch() == 0;
+        return !isNew && state.replicas().size() > 1 ? EarlierRecords.EXPECTED : EarlierRecords.POSSIBLE;
     }
 
     /// NONE when this node leads the partition in `leaderEpoch` (-1: any), else the error for the response

@@ -23,10 +23,11 @@ sealed interface Removal {
     default boolean keepsRecords() {
         return switch (this) {
             case Truncation(var partition) -> TruncationGuard.hasMissedComparison(partition);
-            // no consumer may have got them
+            // the leader may have handed other records at these offsets to consumers, or to the object store
             case Restart(var partition) ->
                 TruncationGuard.hasMissedComparison(partition)
-                        && !partition.config().consumers().isEmpty()
+                        && (!partition.config().consumers().isEmpty()
+                                || partition.tiers().remote().hasRecords())
                         && partition.log().startOffset() < partition.logEndOffset();
             // after a skip, the quorum may have lost the assignment instead of moving the partition
             case Unassignment(var replica, var image) ->

@@ -2,6 +2,7 @@ package io.millrace.request;
 
 import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.model.record.ProducerIdRanges;
@@ -42,8 +43,9 @@ public final class ProducerIdAllocator {
 
     /// Allocates a unique producer id. Must be called on this instance's loop.
     public Promise<Allocation> allocate() {
-        // the rest of a block from before the upgrade is given up
+        // the rest of a block from before the upgrade, or before a fork, is given up
         if (ProducerIdRanges.isShared(nextId) && quorum.image().level().includes(ClusterLevel.LINKS)) endId = nextId;
+        if (nextId < History.of(quorum.image()).firstProducerId()) endId = nextId;
         if (nextId < endId) return Promise.completed(new Allocation.Id(nextId++));
         if (waiting.size() >= MAX_WAITING)
             return Promise.completed(new Allocation.Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));

@@ -53,6 +53,7 @@ final class SchemaLoss {
     /// Of each kind. Without recorded forks, every leader epoch counts as a loss.
     private static String lastLosses(ClusterImage image, Topic schemas) {
         var state = schemas.partitions().getFirst();
+        // older releases in the same cluster have to get the same text
         if (!History.isRecorded(image)) return String.valueOf(state.leaderEpoch());
         var cutover = image.links().partition(new PartitionId(schemas.id(), 0)).fork();
         return History.of(image).lastLoss(schemas).orElse("") + "/"

@@ -86,7 +86,7 @@ final class PartitionCreation {
                     int epoch = image.links().isReadOnly(topic.id())
                             ? 0
                             : History.of(image).epochOfAddedPartition(topic);
-                    var state = epoch > 0 ? partitions.get(i).inEpoch(epoch) : partitions.get(i);
+                    var state = partitions.get(i).startingIn(epoch);
                     int min = MinInSyncReplicas.of(image, topic.name(), state);
                     records.add(new PartitionCreated(topic.id(), first + i, state.withInitialEligibleLeaders(min)));
                 }

@@ -30,8 +30,6 @@ public final class RecoveredMetadata {
     /// Small, because people type node ids.
     static final int NODE_ID_GAP = 100;
 
-    public static final int EPOCH_GAP = EpochGaps.RESTORE;
-
     private RecoveredMetadata() {}
 
     /// All nodes are fenced in it, since the survivors register again.

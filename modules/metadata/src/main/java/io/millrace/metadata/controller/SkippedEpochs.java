@@ -65,6 +65,8 @@ public final class SkippedEpochs {
     /// Skips the producer ids that a lost history may have used, and makes the registry skip schema ids: by the cause
     /// of the fork, or else by the epoch of `_schemas`.
     static List<MetadataRecord> afterRollback(ClusterImage image, StoreCommand.SkipIds command) {
+        var lossy = Forks.markLossy(image, Fork.Cause.ROLLBACK);
+        if (command.nextProducerId() < History.of(image).firstProducerId()) return lossy;
         var records = new ArrayList<>(
                 ClusterRules.allocateProducerIds(image, new AllocateProducerIds(command.node()), command.wallMs())
                         .records());
@@ -72,7 +74,7 @@ public final class SkippedEpochs {
         records.add(new ProducerIdsAllocated(
                 command.node(), Math.max(nextId, command.nextProducerId()) + PRODUCER_IDS_AFTER_BACKUP));
         if (History.isRecorded(image)) {
-            records.addAll(Forks.markLossy(image, Fork.Cause.ROLLBACK));
+            records.addAll(lossy);
             return records;
         }
         int minEpoch = Math.max(EpochGaps.RESTORE, clockSeconds(command.wallMs()));

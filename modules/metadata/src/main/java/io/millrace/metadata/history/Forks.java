@@ -1,5 +1,6 @@
 package io.millrace.metadata.history;
 
+import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.Fork.Cause;
@@ -41,22 +42,26 @@ public final class Forks {
     /// @param random differs from that of any other start
     public static List<MetadataRecord> afterOutage(ClusterImage image, Cause cause, long random, long nowMs) {
         var last = RecordedHistory.lastFork(image).skip();
-        int base = cause.isLossy()
-                ? Math.max(last.minEpoch(), highestEpoch(image) + EpochGaps.PARTIAL_START)
-                : last.minEpoch();
-        long elapsed = nowMs >= last.wallMs()
+        int base = last.minEpoch();
+        long wanted = nowMs >= last.wallMs()
                 ? nowMs / MS_PER_EPOCH - last.wallMs() / MS_PER_EPOCH
                 : GAP_WITHOUT_CLOCK + Math.floorMod(random, GAP_WITHOUT_CLOCK);
+        // the logs of absent nodes depend on this skip, so it does not rely on the clock alone
+        if (cause.isLossy())
+            wanted += EpochGaps.PARTIAL_START
+                    + Math.clamp((long) highestEpoch(image) - base, 0, Fork.Skip.ORDINARY_EPOCHS);
         // a clock that is wrong by decades leaves epochs for later forks
-        int gap = Math.clamp((Fork.Skip.MAX_EPOCH - base) / 4, 0, Math.clamp(elapsed, 0, Integer.MAX_VALUE));
-        long firstId = Math.max(
-                nextOwnId(image) + PRODUCER_IDS_PER_EPOCH,
-                last.firstProducerId() + (long) gap * PRODUCER_IDS_PER_EPOCH);
+        int gap = Math.clamp((Fork.Skip.MAX_EPOCH - base) / 4, 0, Math.clamp(wanted, 0, Integer.MAX_VALUE));
+        long idGap = (long) gap * PRODUCER_IDS_PER_EPOCH;
+        long firstId = last.firstProducerId() + idGap;
+        if (firstId <= nextOwnId(image)) firstId = nextOwnId(image) + idGap + 1;
+        // after a start in 1970, the next fork would skip decades
+        long wallMs = SkippedEpochs.clockSeconds(nowMs) == 0 ? Math.max(nowMs, last.wallMs()) : nowMs;
         var records = new ArrayList<MetadataRecord>();
         long usedIds = image.properties().nextProducerId();
         if (usedIds > 0 && ProducerIdRanges.isShared(usedIds)) records.add(new SharedProducerIdsUsed(usedIds));
         records.add(new ProducerIdsAllocated(ProducerIdsAllocated.NO_NODE, firstId));
-        records.add(child(image, random, cause, new Fork.Skip(nowMs, base, gap, firstId)));
+        records.add(child(image, random, cause, new Fork.Skip(wallMs, base, gap, firstId)));
         return records;
     }
 

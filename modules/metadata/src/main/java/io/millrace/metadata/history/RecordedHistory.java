@@ -41,7 +41,7 @@ record RecordedHistory(ClusterImage image) implements History {
 
     @Override
     public boolean mayHaveLostLeadersSince(int epoch, PartitionState state) {
-        return isLastDoubt(fork -> epoch < fork.skip().minEpoch());
+        return isLastDoubt(fork -> fork.skip().mayBeBetween(epoch, state.leaderEpoch()));
     }
 
     /// Tests the last fork at which one older disk may have lost something. Nobody vouches for the only voter.

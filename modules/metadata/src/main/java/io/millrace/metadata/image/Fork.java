@@ -42,15 +42,20 @@ public record Fork(long id, int number, long parent, long index, Cause cause, Sk
     /// @param firstProducerId lower ids are from before the fork
     public record Skip(long wallMs, int baseEpoch, int epochGap, long firstProducerId) {
 
-        /// No skip begins above this epoch: Kafka's protocol has 31 bits for epochs.
-        public static final int MAX_EPOCH = 1_700_000_000;
+        /// No skip goes beyond this epoch: links refuse epochs of more than 30 bits.
+        public static final int MAX_EPOCH = 1_000_000_000;
 
         /// So many epochs since the base count as a part of the gap.
-        private static final int ORDINARY_EPOCHS = 1_000;
+        public static final int ORDINARY_EPOCHS = 1_000;
 
         /// Every partition that existed at the fork has at least this leader epoch.
         public int minEpoch() {
             return baseEpoch + epochGap;
+        }
+
+        /// Whether a partition may have made this skip between two of its epochs.
+        public boolean mayBeBetween(int epoch, int laterEpoch) {
+            return epoch < minEpoch() ? laterEpoch >= minEpoch() : epochGap > 0 && laterEpoch - epoch >= epochGap;
         }
 
         /// Elections do not add to the result, so it does not depend on how many of them a snapshot lacks. A partition
@@ -58,7 +63,7 @@ public record Fork(long id, int number, long parent, long index, Cause cause, Sk
         PartitionState applyTo(PartitionState state) {
             int epoch = state.leaderEpoch();
             int next = epoch - baseEpoch > Math.min(epochGap, ORDINARY_EPOCHS) ? epoch + epochGap : minEpoch();
-            if (next == epoch || epoch > MAX_EPOCH) return state;
+            if (next == epoch || epoch > MAX_EPOCH - epochGap) return state;
             var skipped = state.inEpoch(next);
             return state.awaitsLeaderAfterRecovery() ? skipped.asUnclean(ClusterLevel.RECORDED_HISTORY) : skipped;
         }

@@ -176,6 +176,11 @@ public record PartitionState(
         return inEpoch(leaderEpoch + 1);
     }
 
+    /// This new partition with another first leader epoch than 0.
+    public PartitionState startingIn(int epoch) {
+        return withEpochs(epoch, 0);
+    }
+
     /// The same state with a later leader epoch.
     public PartitionState inEpoch(int laterEpoch) {
         return withEpochs(laterEpoch, partitionEpoch + 1);

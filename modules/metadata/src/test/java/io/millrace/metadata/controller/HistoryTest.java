@@ -68,6 +68,25 @@ class HistoryTest {
     }
 
     @Test
+    void aReportedRollbackDoesNotStopTheClockOfProducerIds() {
+        cluster.apply(Forks.afterOutage(snapshot, Cause.RESTART, 1, MINUTE_MS));
+        cluster.execute(new StoreCommand.SkipIds(1, cluster.image().properties().nextProducerId() + 5_000_000, 0));
+
+        assertTrue(History.of(start(cluster.image(), Cause.RESTART, 3)).firstProducerId()
+                > History.of(start(cluster.image(), Cause.RESTART, 2)).firstProducerId());
+    }
+
+    @Test
+    void aLostPartialStartHasNotRaisedEpochsToThoseOfAMirror() {
+        cluster.create("mirror", 1);
+        cluster.apply(List.of(new PartitionChanged(
+                TestController.id("mirror"), 0, cluster.state("mirror").inEpoch(5_000_000))));
+
+        assertTrue(epoch(start(cluster.image(), Cause.RESTART, 15))
+                > epoch(start(cluster.image(), Cause.PARTIAL_START, 1)));
+    }
+
+    @Test
     void aRestartAfterAYearDoesNotLookRestored() {
         var restarted = start(snapshot, Cause.RESTART, 365 * 24 * 60);
         var history = History.of(restarted);

@@ -40,7 +40,7 @@ final class IdSkip {
         });
     }
 
-    /// The epoch of that topic is what tells the registry of the loss.
+    /// Without recorded forks, the epoch of that topic is what tells the registry of the loss.
     private Task<?> createSchemas(ClusterImage latest) {
         if (latest.topic(TopicNameRules.SCHEMAS).isEmpty()) return Task.done();
         return topics.createSchemas(access.shard())
