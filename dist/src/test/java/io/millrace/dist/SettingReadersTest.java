@@ -14,6 +14,7 @@ import io.millrace.config.GroupSettings;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.OidcSettings;
 import io.millrace.config.OutageSettings;
+import io.millrace.config.PeerSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.ShareGroupSettings;
@@ -51,6 +52,7 @@ class SettingReadersTest {
             ServerSettings.class,
             DemotionSettings.class,
             OutageSettings.class,
+            PeerSettings.class,
             SaslSettings.class,
             AccessSettings.class,
             OidcSettings.class,

@@ -192,7 +192,9 @@ final class NodeStartup {
                 ? null
                 : resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
         ClusterFiles.repair(initialConfig.dataDir(), given);
-        var join = new ClusterSearch(initialConfig, given, restoreOptions.isRequested(), clock).run();
+        var join = new ClusterSearch(
+                        initialConfig, given, restoreOptions.isRequested(), Uuid.randomUuid(), clock, Thread::sleep)
+                .run();
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
                 ConfigValues.of(initialConfig.layers().startup()),
@@ -253,7 +255,8 @@ final class NodeStartup {
                 recovered);
         var generationWatch = resources.push(peerNetwork.serveRecoveries(recovery, loops, local.key()));
         generationWatch.start();
-        resources.push(peerNetwork.watchPeers(local.joinOptions(), quorum, loops, local.key()));
+        var peerWatch = peerNetwork.watchPeers(local.joinOptions(), quorum, loops, local.key());
+        resources.push(Thread.startVirtualThread(() -> peerWatch.run(Thread::sleep))::interrupt);
 
         var endpoints = new ArrayList<>(local.listeners().advertisedEndpoints(config, peerNetwork.defaultHost()));
         endpoints.add(peerNetwork.endpoint());
@@ -412,7 +415,8 @@ final class NodeStartup {
                 : Optional.<Administrator>empty();
         var rates = new ConnectionRates(NodeConfig.maxConnectionRate(config.values()));
         AddressQuotas.apply(quorum, member.configs()::serverValues, rates, loops.control());
-        var passwordThreads = resources.push(KafkaListeners.passwordThreads(config.loopCount()));
+        var passwordThreads = resources.push(KafkaListeners.passwordThreads(
+                config.loopCount(), Thread.ofPlatform().name("passwords-", 0).factory()));
         var passwordKey = new byte[32];
         new SecureRandom().nextBytes(passwordKey);
         var passwordChecks = new PasswordChecks(passwordThreads, passwordKey);

@@ -12,6 +12,7 @@ import io.millrace.net.Listener;
 import io.millrace.net.NetLimits;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.restore.BackupSource;
+import io.millrace.node.restore.Pause;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.node.startup.NodeConfig;
@@ -24,7 +25,6 @@ import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -58,19 +58,24 @@ public final class ClusterSearch {
     private final JoinOptions options;
     private final Formation formation;
     private final Clock clock;
+    private final Pause pause;
     private final ClusterKey key;
 
     /// Takes the place of a cluster id in handshakes, so that members of a cluster are refused and reported.
-    private final String process = Uuid.randomUuid().toString();
+    private final String process;
 
     private final CompletableFuture<PeerIdentity> visitor = new CompletableFuture<>();
 
     /// @param isRestore whether a new cluster begins with a backup
-    public ClusterSearch(NodeConfig config, JoinOptions options, boolean isRestore, Clock clock) {
+    /// @param process   a random id of this process
+    public ClusterSearch(
+            NodeConfig config, JoinOptions options, boolean isRestore, Uuid process, Clock clock, Pause pause) {
+        this.process = process.toString();
+        this.pause = pause;
         this.config = config;
         this.options = options;
         this.clock = clock;
-        this.key = options.key().orElseGet(() -> ClusterKey.random(new SecureRandom()));
+        this.key = options.key().orElseGet(NodeCredentials::newKey);
         this.formation = new Formation(
                 options.isNewCluster() ? PeerList.NONE : options.peers(),
                 config.values().get(ServerSettings.AWAIT_SECOND_NODE),
@@ -106,7 +111,7 @@ public final class ClusterSearch {
         long changedNs = clock.monotonicNs();
         for (int round = 0; ; round++) {
             if (round == 0) awaitVisitor(interval);
-            else Thread.sleep(interval);
+            else pause.sleep(interval);
             var answers = PeerAnswer.askAll(formation.peers().others(), channels, loops.get(0));
             // an outdated host name can lead to this node
             answers.replaceAll((_, answer) -> answer.equals(ownAnswer()) ? new PeerAnswer.Silent() : answer);
@@ -143,7 +148,7 @@ public final class ClusterSearch {
         boolean wouldOwnStore =
                 config.layers().hasObjectStore() && !config.values().get(ObjectStoreSettings.READ_ONLY);
         if (!(decision instanceof Formation.Found found) || !hasList() || !wouldOwnStore) return decision;
-        try (var store = BackupSource.open(config.values(), clock, Thread::sleep)) {
+        try (var store = BackupSource.open(config.values(), clock, pause)) {
             return Formation.decide(found, store.contents());
         }
     }

@@ -182,7 +182,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
         return new NodeCredentials(joined.identity(), keyFile, new Origin.Joined(joined.member()));
     }
 
-    private static ClusterKey newKey() {
+    static ClusterKey newKey() {
         return ClusterKey.random(new SecureRandom());
     }
 }

@@ -183,16 +183,15 @@ public final class PeerNetwork implements AutoCloseable {
         return watch;
     }
 
-    /// Starts a [PeerWatch]. Closing the result stops it.
-    public AutoCloseable watchPeers(JoinOptions options, Quorum quorum, EventLoopGroup loops, ClusterKey key) {
-        var watch = new PeerWatch(
+    /// Looks for moved nodes and other clusters. The result has to be run.
+    public PeerWatch watchPeers(JoinOptions options, Quorum quorum, EventLoopGroup loops, ClusterKey key) {
+        return new PeerWatch(
                 context,
                 options.seeds(),
                 conflict,
                 ClusterJoin.channels(loops, key),
                 loops.control(),
                 () -> quorum.peers().hadQuorumContactWithin(Quorum.MIN_SESSION_TIMEOUT, Long.MAX_VALUE));
-        return Thread.ofVirtual().name("peer-watch").start(watch)::interrupt;
     }
 
     /// Detects that another cluster has the address of this new one.

@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.millrace.config.HostPort;
 import io.millrace.net.Loop;
+import io.millrace.node.restore.Pause;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.QuorumContext;
 import io.millrace.rpc.RpcChannelFactory;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// It asks the addresses of `--join` and of the [PeerList] until they respond. While there is no quorum it asks them
 /// again, and also the addresses that this node or the responding nodes know. Only a handshake changes an address.
-final class PeerWatch implements Runnable {
+public final class PeerWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);
 
@@ -58,11 +59,10 @@ final class PeerWatch implements Runnable {
     }
 
     /// Returns when the thread is interrupted.
-    @Override
-    public void run() {
+    public void run(Pause pause) {
         try {
             for (int round = 1; ; round++) {
-                Thread.sleep(INTERVAL);
+                pause.sleep(INTERVAL);
                 if (round % ROUNDS_WITH_QUORUM == 1)
                     seeds.stream().filter(seed -> !answered.contains(seed)).forEach(queue::add);
                 if (round % ROUNDS_WITHOUT_QUORUM == 0 && isLost()) {

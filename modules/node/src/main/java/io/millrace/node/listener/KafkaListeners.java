@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -284,14 +285,9 @@ public final class KafkaListeners {
 
     /// Threads for passwords, with half of the cores, so that clients that log in do not delay others. If too many
     /// wait, further ones have to connect again.
-    public static ExecutorService passwordThreads(int cores) {
+    public static ExecutorService passwordThreads(int cores, ThreadFactory factory) {
         int threads = Math.max(1, cores / 2);
         return new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING_LOGINS),
-                Thread.ofPlatform().name("passwords-", 0).factory());
+                threads, threads, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_LOGINS), factory);
     }
 }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +125,12 @@ class ClusterSearchTest {
     private ClusterSearch search(HostPort own, HostPort... listed) {
         var config = NodeConfig.of(Map.of("log.dirs", dir.toString(), "cluster.listen", own.toString()));
         var options = new JoinOptions(Optional.empty(), Optional.of(key), false);
-        return new ClusterSearch(config, options.withPeers(new PeerList(List.of(listed), own)), false, clock);
+        return new ClusterSearch(
+                config,
+                options.withPeers(new PeerList(List.of(listed), own)),
+                false,
+                Uuid.randomUuid(),
+                clock,
+                Thread::sleep);
     }
 }
