@@ -14,7 +14,7 @@ sealed interface Removal {
     record Restart(Partition partition) implements Removal {}
 
     /// This node is no replica in `image`.
-    record Unassignment(Replica replica, ClusterImage image) implements Removal {}
+    record Unassignment(Replica replica, int node, ClusterImage image) implements Removal {}
 
     /// The leader of a partition that has moved away has checked its own log.
     record Move(Answer answer) implements Removal {}
@@ -29,9 +29,11 @@ sealed interface Removal {
                         && (!partition.config().consumers().isEmpty()
                                 || partition.tiers().remote().hasRecords())
                         && partition.log().startOffset() < partition.logEndOffset();
-            // after a skip, the quorum may have lost the assignment instead of moving the partition
-            case Unassignment(var replica, var image) ->
-                new GuessedHistory(image).mayHaveForgotten(replica.id(), replica.state());
+            // its log was never compared, or the quorum has lost the assignment instead of moving the partition
+            case Unassignment(var replica, int node, var image) ->
+                (replica.state().verification().uncompared().contains(node)
+                                && !image.wasDeleted(replica.id().topicId()))
+                        || new GuessedHistory(image).mayHaveForgotten(replica.id(), replica.state());
             case Move(var answer) -> answer == Answer.DIFFERS;
         };
     }

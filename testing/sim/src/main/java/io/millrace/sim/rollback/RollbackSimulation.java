@@ -47,6 +47,7 @@ public final class RollbackSimulation implements Simulation {
     private final Site site;
     private final List<Integer> nodes;
     private final Scope scope;
+    private final boolean isTiered;
     private final Operator operator;
     private final RunningClients clients;
     private final StoredRecords stored;
@@ -63,7 +64,8 @@ public final class RollbackSimulation implements Simulation {
         int size = scope == Scope.FIRST_NODE_BEFORE_GROWTH ? random.nextInt(3, 5) : pick(List.of(1, 2, 2, 3, 3, 3, 4));
         var settings = new TreeMap<>(Timers.dormancy(seed));
         settings.put(OutageSettings.RESTART_WAIT.name(), "" + RESTART_WAIT_MS);
-        site = random.nextInt(6) == 0
+        isTiered = random.nextInt(6) == 0;
+        site = isTiered
                 ? Site.tiered(bucket, simulation, size, 1, settings, random.split())
                 : new Site(simulation, size, 1, settings, random.split());
         nodes = IntStream.rangeClosed(1, size).boxed().toList();
@@ -113,12 +115,21 @@ public final class RollbackSimulation implements Simulation {
     private void workUntilOutage() {
         start(nodes);
         awaitCopies();
+        awaitBackup();
         if (nodes.size() > 2 && random.nextInt(3) > 0) operator.stop(List.of(pick(nodes)));
         if (random.nextBoolean() && operator.raiseRetention())
             firstAuditRecord = clients.acknowledged().size();
         work(1 + random.nextInt(3));
         if (random.nextInt(4) == 0) operator.move(Operator.ORDERS);
         awaitCopies();
+    }
+
+    /// Only a backup from after the snapshot protects the objects that the restored metadata lacks.
+    private void awaitBackup() {
+        long afterMs = site.image().remoteLogs().clock().nowMs();
+        if (isTiered)
+            operator.await(
+                    "a backup is taken", () -> site.image().remoteLogs().clock().backupMs() > afterMs);
     }
 
     /// A node that crashes before it has stored an assignment cannot tell whether that was lost.
