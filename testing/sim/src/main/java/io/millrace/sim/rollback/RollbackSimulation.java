@@ -37,6 +37,9 @@ public final class RollbackSimulation implements Simulation {
 
     private static final int RESTART_WAIT_MS = 3_000;
 
+    /// Within this time a node that is no voter has stored the metadata.
+    private static final int COPY_MS = 3_000;
+
     /// A restore takes some time. Epochs advance with the clock, and the simulated operator is quicker than any other.
     private static final int MIN_OUTAGE_MS = 5_000;
 
@@ -117,8 +120,10 @@ public final class RollbackSimulation implements Simulation {
         awaitCopies();
         awaitBackup();
         if (nodes.size() > 2 && random.nextInt(3) > 0) operator.stop(List.of(pick(nodes)));
-        if (random.nextBoolean() && operator.raiseRetention())
+        if (random.nextBoolean() && operator.raiseRetention()) {
             firstAuditRecord = clients.acknowledged().size();
+            timeline.runFor(COPY_MS);
+        }
         work(1 + random.nextInt(3));
         if (random.nextInt(4) == 0) operator.move(Operator.ORDERS);
         awaitCopies();
@@ -134,7 +139,7 @@ public final class RollbackSimulation implements Simulation {
 
     /// A node that crashes before it has stored an assignment cannot tell whether that was lost.
     private void awaitCopies() {
-        if (scope == Scope.NOBODY) timeline.runFor(3_000);
+        if (scope == Scope.NOBODY) timeline.runFor(COPY_MS);
     }
 
     /// Returns the records that complete replicas on the other disks have.
