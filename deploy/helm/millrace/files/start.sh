@@ -25,7 +25,7 @@ delete_removed_node() {
 # ACLs and HTTPS are on, unless the ConfigMap of release 0.3 is there and the volume has not run without it.
 # After a rollback, earlier charts need the marker file to keep them on.
 set_security_defaults() {
-  if [ ! -e data/meta.properties ] && [ ! -e $legacy_settings ]; then
+  if [ ! -e data/secure-defaults ] && [ ! -e $legacy_settings ]; then
     mkdir -p -m 700 data
     touch data/secure-defaults
     sync data/secure-defaults data .

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 /// Invariant: only the first node of a list founds a cluster, and never while there is a sign of an existing cluster.
 ///
 /// @param needsMajority whether most listed nodes must be known to be empty before a cluster is founded
-/// @param isRestore     whether a new cluster begins with a backup
+/// @param isRestore     whether a new cluster begins with a backup. It takes the store over, so all nodes must be
+///                      known to be empty
 record Formation(PeerList peers, boolean needsMajority, boolean isRestore) {
 
     /// For how long silent nodes are awaited, since they may have the cluster. Longer than a failed look-up of a
@@ -69,7 +70,7 @@ record Formation(PeerList peers, boolean needsMajority, boolean isRestore) {
         boolean areAllEmpty = empty.size() == answers.size();
         boolean areEnoughEmpty =
                 !needsMajority || 2 * (empty.size() + 1) > peers.addresses().size();
-        if (!areAllEmpty && (!areEnoughEmpty || unchanged.compareTo(SILENCE) < 0))
+        if (!areAllEmpty && (isRestore || !areEnoughEmpty || unchanged.compareTo(SILENCE) < 0))
             return new Wait("no node responds at %s, and they may have a cluster".formatted(silent));
         if (conflict.isPresent()) return new Refuse(conflict.get());
         return isRestore ? new Restore() : new Found(areAllEmpty && peers.hasOthers());

@@ -33,6 +33,10 @@ class FormationTest {
     void onlyTheFirstOfEmptyNodesFoundsOrRestores() {
         assertEquals(new Found(true), decide(FIRST, EMPTY, ALSO_EMPTY));
         assertEquals(new Formation.Restore(), decide(new Formation(FIRST.peers(), true, true), EMPTY, ALSO_EMPTY));
+        assertInstanceOf(
+                Wait.class,
+                new Formation(FIRST.peers(), true, true)
+                        .decide(Map.of(B, EMPTY, C, SILENT), Formation.SILENCE, Optional.empty()));
         assertInstanceOf(Wait.class, decide(node(B, A, B, C), EMPTY, ALSO_EMPTY));
         assertInstanceOf(Wait.class, decide(node(B, A, B, C), SILENT, EMPTY));
     }
