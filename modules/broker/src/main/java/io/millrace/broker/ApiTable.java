@@ -151,37 +151,38 @@ public final class ApiTable {
     private final ClientRecorder clients;
 
     public ApiTable(BrokerContext context) {
+        var quorum = context.quorum();
+        var shards = context.shards();
+        var configs = context.configs();
+        var links = context.links();
+        var shardContext = context.shardContext();
         var rules = context.accessRules();
         accessDecisions = rules == null
                 ? List.of()
-                : context.shards().all().stream()
+                : shards.all().stream()
                         .map(shard -> new AccessDecisions(rules, shard::image))
                         .toList();
         fetchHandler = context.fetchHandler();
-        clients = new ClientRecorder(context.shards());
+        clients = new ClientRecorder(shards);
         var telemetry = new TelemetryHandlers(
-                context.configs()::serverValues,
-                context.shardContext().clock(),
-                context.shardContext().metrics(),
-                context.newIds());
-        noticeHandler = new NoticeHandler(context.shards(), context.shardContext());
-        logCheck = new LeaderLogCheck(context.shards());
-        pushHandler = new PushHandler(context.shards(), context.shardContext().metrics());
+                configs::serverValues, shardContext.clock(), shardContext.metrics(), context.newIds());
+        noticeHandler = new NoticeHandler(shards, shardContext);
+        logCheck = new LeaderLogCheck(shards);
+        pushHandler = new PushHandler(shards, shardContext.metrics());
         var keyOrder = context.shares().keyOrderCheck(context.delayedQueries());
         var alterConfigsHandlers = new AlterConfigsHandlers(
-                context.quorum(),
-                new SecuritySettingChanges(context.configs(), context.settingsCheck()),
+                quorum,
+                new SecuritySettingChanges(configs, context.settingsCheck()),
                 keyOrder,
-                context.configs(),
+                configs,
                 context.loggerLevels(),
                 context.nodeId());
         var barrier = context.metadataBarrier();
-        var lastAdministrator = new LastAdministratorCheck(rules, context.configs());
-        var aclHandlers =
-                new AclHandlers(rules != null, lastAdministrator, context.quorum(), barrier, context.newIds());
-        var tokenHandlers = new DelegationTokenHandlers(
-                context.tokenSecrets(), context.configs(), context.quorum(), barrier, context.newIds());
-        int loops = context.shards().all().size();
+        var lastAdministrator = new LastAdministratorCheck(rules, configs);
+        var aclHandlers = new AclHandlers(rules != null, lastAdministrator, quorum, barrier, context.newIds());
+        var tokenHandlers =
+                new DelegationTokenHandlers(context.tokenSecrets(), configs, quorum, barrier, context.newIds());
+        int loops = shards.all().size();
         var groups = context.groups();
         var lookup = context.lookup();
         var transactions = context.transactions();
@@ -191,63 +192,37 @@ public final class ApiTable {
         var producerIds = context.producerIds();
         var producerIdOnDemand = ProducerIdOnDemand.of(transactions, producerIds);
 
-        register(ApiKeys.PRODUCE, 3, 13, new ProduceHandler(context.shards(), transactions.coordinatorClient()));
+        register(ApiKeys.PRODUCE, 3, 13, new ProduceHandler(shards, transactions.coordinatorClient()));
         register(ApiKeys.FETCH, 4, 18, fetchHandler);
-        register(
-                ApiKeys.LIST_OFFSETS,
-                1,
-                11,
-                new DelayedRecordsHandler<>(
-                        new ListOffsetsHandler(
-                                lookup,
-                                FileTaskRunner.of(context.shardContext()),
-                                context.shardContext().codecs().reader()),
-                        ListOffsetsResponseData::new,
-                        context.delayedQueries()));
+        var listOffsets = new DelayedRecordsHandler<>(
+                new ListOffsetsHandler(
+                        lookup,
+                        FileTaskRunner.of(shardContext),
+                        shardContext.codecs().reader()),
+                ListOffsetsResponseData::new,
+                context.delayedQueries());
+        register(ApiKeys.LIST_OFFSETS, 1, 11, listOffsets);
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
         register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups, groups.partitionStarts()));
         register(ApiKeys.FIND_COORDINATOR, 0, 6, new FindCoordinatorHandler(context.topicCreator()));
-        register(
-                ApiKeys.JOIN_GROUP,
-                0,
-                9,
-                MovingGroupCheck.ofJoins(context.links(), new JoinGroupHandler(groups, context.newIds())));
+        var joinGroup = MovingGroupCheck.ofJoins(links, new JoinGroupHandler(groups, context.newIds()));
+        register(ApiKeys.JOIN_GROUP, 0, 9, joinGroup);
         register(ApiKeys.HEARTBEAT, 0, 4, new HeartbeatHandler(groups));
         register(ApiKeys.LEAVE_GROUP, 0, 5, new LeaveGroupHandler(groups));
         register(ApiKeys.SYNC_GROUP, 0, 5, new SyncGroupHandler(groups));
         register(ApiKeys.DESCRIBE_GROUPS, 0, 6, new DescribeGroupsHandler(groups));
-        register(
-                ApiKeys.LIST_GROUPS,
-                0,
-                5,
-                new GroupPositionsHandler(
-                        new SequentialHandler<>(
-                                new OtherReadersHandler(
-                                        new ListGroupsHandler(groups), groups, groups::submitToAll, context.shards()),
-                                loops,
-                                _ -> true),
-                        groups,
-                        shareStore,
-                        loops));
+        var listed = new OtherReadersHandler(new ListGroupsHandler(groups), groups, groups::submitToAll, shards);
+        var listGroups =
+                new GroupPositionsHandler(new SequentialHandler<>(listed, loops, _ -> true), groups, shareStore, loops);
+        register(ApiKeys.LIST_GROUPS, 0, 5, listGroups);
         register(ApiKeys.SASL_HANDSHAKE, 0, 1, SaslHandlers::handshake);
         register(ApiKeys.API_VERSIONS, 0, 5, new ApiVersionsHandler(this::rows, context.nodeId()));
-        register(
-                ApiKeys.CREATE_TOPICS,
-                2,
-                7,
-                new CreateTopicsHandler(context.topicCreator(), barrier, context.configs()));
-        register(
-                ApiKeys.DELETE_TOPICS,
-                1,
-                6,
-                new DeleteTopicsHandler(context.quorum(), barrier, context.mayDeleteTopics()));
-        register(
-                ApiKeys.DELETE_RECORDS,
-                0,
-                2,
-                new DelayedRecordsHandler<>(
-                        new DeleteRecordsHandler(lookup), DeleteRecordsResponseData::new, context.delayedQueries()));
+        register(ApiKeys.CREATE_TOPICS, 2, 7, new CreateTopicsHandler(context.topicCreator(), barrier, configs));
+        register(ApiKeys.DELETE_TOPICS, 1, 6, new DeleteTopicsHandler(quorum, barrier, context.mayDeleteTopics()));
+        var deleteRecords = new DelayedRecordsHandler<>(
+                new DeleteRecordsHandler(lookup), DeleteRecordsResponseData::new, context.delayedQueries());
+        register(ApiKeys.DELETE_RECORDS, 0, 2, deleteRecords);
         register(ApiKeys.INIT_PRODUCER_ID, 0, 5, new InitProducerIdHandler(producerIds, producerIdOnDemand));
         register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, new OffsetForLeaderEpochHandler(lookup));
         register(ApiKeys.ADD_PARTITIONS_TO_TXN, 0, 5, new AddPartitionsToTxnHandler(transactions));
@@ -258,155 +233,91 @@ public final class ApiTable {
         register(ApiKeys.DESCRIBE_ACLS, 1, 3, new AccessQuestionHandler(aclHandlers::describe, rules));
         register(ApiKeys.CREATE_ACLS, 1, 3, aclHandlers::create);
         register(ApiKeys.DELETE_ACLS, 1, 3, aclHandlers::delete);
-        register(
-                ApiKeys.DESCRIBE_CONFIGS,
-                1,
-                4,
-                new DescribeConfigsHandler(context.configs(), context.loggerLevels(), context.nodeId()));
+        var describeConfigs = new DescribeConfigsHandler(configs, context.loggerLevels(), context.nodeId());
+        register(ApiKeys.DESCRIBE_CONFIGS, 1, 4, describeConfigs);
         register(ApiKeys.ALTER_CONFIGS, 0, 2, alterConfigsHandlers::alterConfigs);
-        register(
-                ApiKeys.DESCRIBE_LOG_DIRS,
-                1,
-                5,
-                new SequentialHandler<>(
-                        new DescribeLogDirsHandler(context.shards(), context.logDirs()),
-                        loops,
-                        DescribeLogDirsHandler::isAboutPartitions));
-        register(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, new AlterReplicaLogDirsHandler(context.shards()));
+        var describeLogDirs = new SequentialHandler<>(
+                new DescribeLogDirsHandler(shards, context.logDirs()),
+                loops,
+                DescribeLogDirsHandler::isAboutPartitions);
+        register(ApiKeys.DESCRIBE_LOG_DIRS, 1, 5, describeLogDirs);
+        register(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, new AlterReplicaLogDirsHandler(shards));
         register(ApiKeys.SASL_AUTHENTICATE, 0, 2, SaslHandlers::authenticate);
-        register(
-                ApiKeys.CREATE_PARTITIONS,
-                0,
-                3,
-                new CreatePartitionsHandler(context.quorum(), barrier, keyOrder::checkPartitions));
+        var createPartitions = new CreatePartitionsHandler(quorum, barrier, keyOrder::checkPartitions);
+        register(ApiKeys.CREATE_PARTITIONS, 0, 3, createPartitions);
         register(ApiKeys.CREATE_DELEGATION_TOKEN, 1, 3, tokenHandlers::create);
         register(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2, tokenHandlers::renew);
         register(ApiKeys.EXPIRE_DELEGATION_TOKEN, 1, 2, tokenHandlers::expire);
         register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, 1, 3, tokenHandlers::describe);
         register(ApiKeys.DELETE_GROUPS, 0, 3, new DeleteGroupsHandler(context.busyWorkers()));
-        register(ApiKeys.ELECT_LEADERS, 0, 2, new ElectLeadersHandler(context.quorum(), barrier));
+        register(ApiKeys.ELECT_LEADERS, 0, 2, new ElectLeadersHandler(quorum, barrier));
         register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, alterConfigsHandlers::incrementalAlterConfigs);
-        register(
-                ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                0,
-                1,
-                new AlterPartitionReassignmentsHandler(context.quorum(), barrier));
-        register(
-                ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                0,
-                0,
-                new BalancePlanHandler(
-                        new StorageHandler(
-                                new LinkHandler(new ListPartitionReassignmentsHandler(), context.links()),
-                                context.storageQueries()),
-                        (plan, loop) -> context.quorum().peers().describeBalance(plan, loop)));
+        register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1, new AlterPartitionReassignmentsHandler(quorum, barrier));
+        var listPartitionReassignments = new BalancePlanHandler(
+                new StorageHandler(
+                        new LinkHandler(new ListPartitionReassignmentsHandler(), links), context.storageQueries()),
+                (plan, loop) -> quorum.peers().describeBalance(plan, loop));
+        register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0, listPartitionReassignments);
         register(ApiKeys.OFFSET_DELETE, 0, 0, new OffsetDeleteHandler(groups));
         register(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1, new DescribeClientQuotasHandler());
-        register(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, new AlterClientQuotasHandler(context.quorum(), barrier));
+        register(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, new AlterClientQuotasHandler(quorum, barrier));
         register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0, new ScramCredentialsHandler());
-        register(
-                ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                0,
-                0,
-                new AlterScramCredentialsHandler(context.quorum(), barrier, lastAdministrator));
-        register(
-                ApiKeys.DESCRIBE_QUORUM,
-                0,
-                2,
-                new DescribeQuorumHandler(
-                        loop -> context.quorum().peers().describe(loop),
-                        context.shardContext().clock()));
-        register(ApiKeys.UPDATE_FEATURES, 0, 2, new UpdateFeaturesHandler(context.quorum(), barrier));
-        register(
-                ApiKeys.DESCRIBE_CLUSTER,
-                0,
-                2,
-                new SequentialHandler<>(
-                        new ActivityHandler(
-                                new DescribeClusterHandler(),
-                                new ClientListing(clients, context.shards(), context.shardContext(), rules),
-                                new ConditionListing(context.shards(), groups.history(), context.nodeId())),
-                        loops,
-                        ActivityHandler::isQuery));
+        var alterUserScramCredentials = new AlterScramCredentialsHandler(quorum, barrier, lastAdministrator);
+        register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0, alterUserScramCredentials);
+        var describeQuorum = new DescribeQuorumHandler(loop -> quorum.peers().describe(loop), shardContext.clock());
+        register(ApiKeys.DESCRIBE_QUORUM, 0, 2, describeQuorum);
+        register(ApiKeys.UPDATE_FEATURES, 0, 2, new UpdateFeaturesHandler(quorum, barrier));
+        var describeCluster = new SequentialHandler<>(
+                new ActivityHandler(
+                        new DescribeClusterHandler(),
+                        new ClientListing(clients, shards, shardContext, rules),
+                        new ConditionListing(shards, groups.history(), context.nodeId())),
+                loops,
+                ActivityHandler::isQuery);
+        register(ApiKeys.DESCRIBE_CLUSTER, 0, 2, describeCluster);
         register(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, new DescribeProducersHandler(lookup));
-        register(ApiKeys.UNREGISTER_BROKER, 0, 0, new UnregisterBrokerHandler(context.quorum(), barrier));
-        register(
-                ApiKeys.DESCRIBE_TRANSACTIONS,
-                0,
-                0,
-                new DescribeTransactionsHandler(
-                        transactions, context.shardContext().clock()));
-        register(
-                ApiKeys.LIST_TRANSACTIONS,
-                0,
-                2,
-                new SequentialHandler<>(new CutHandler(context.shards(), transactions, groups), loops, _ -> true));
-        register(
-                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                0,
-                1,
-                MovingGroupCheck.ofHeartbeats(
-                        context.links(), new ConsumerGroupHeartbeatHandler(groups, context.newIds())));
+        register(ApiKeys.UNREGISTER_BROKER, 0, 0, new UnregisterBrokerHandler(quorum, barrier));
+        var describeTransactions = new DescribeTransactionsHandler(transactions, shardContext.clock());
+        register(ApiKeys.DESCRIBE_TRANSACTIONS, 0, 0, describeTransactions);
+        var listTransactions = new SequentialHandler<>(new CutHandler(shards, transactions, groups), loops, _ -> true);
+        register(ApiKeys.LIST_TRANSACTIONS, 0, 2, listTransactions);
+        var consumerGroupHeartbeat =
+                MovingGroupCheck.ofHeartbeats(links, new ConsumerGroupHeartbeatHandler(groups, context.newIds()));
+        register(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1, consumerGroupHeartbeat);
         register(ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1, new ConsumerGroupDescribeHandler(groups));
-        register(
-                ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                0,
-                1,
-                MovingGroupCheck.ofStreams(
-                        context.links(), new StreamsGroupHeartbeatHandler(groups, this::createTopics)));
+        var streamsGroupHeartbeat =
+                MovingGroupCheck.ofStreams(links, new StreamsGroupHeartbeatHandler(groups, this::createTopics));
+        register(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1, streamsGroupHeartbeat);
         register(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 1, new StreamsGroupDescribeHandler(groups));
-        register(
-                ApiKeys.SHARE_GROUP_HEARTBEAT,
-                1,
-                1,
-                new ShareGroupLevelCheck<>(
-                        MovingGroupCheck.ofShares(context.links(), new ShareGroupHeartbeatHandler(groups))));
-        register(
-                ApiKeys.SHARE_GROUP_DESCRIBE,
-                1,
-                1,
-                new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups, context.busyWorkers())));
-        register(
-                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                0,
-                1,
-                new ShareGroupLevelCheck<>(new DeliveryCountsHandler(
-                        new TopicUseHandler(
-                                new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()),
-                                context.configs()),
-                        shareRequests,
-                        shareStore)));
-        register(
-                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-                0,
-                0,
-                new ShareGroupLevelCheck<>(new DeadLetterTopicHandler(
-                        new AlterShareGroupOffsetsHandler(context.busyWorkers(), shareStore),
-                        context.deadLetterTopics())));
-        register(
-                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-                0,
-                0,
-                new ShareGroupLevelCheck<>(new DeleteShareGroupOffsetsHandler(context.busyWorkers())));
-        register(
-                ApiKeys.SHARE_FETCH,
-                1,
-                2,
-                new ShareGroupLevelCheck<>(
-                        new ShareFetchHandler(shareRequests, context.limits().fetchMaxBytes())));
-        register(
-                ApiKeys.SHARE_ACKNOWLEDGE,
-                1,
-                2,
-                new ShareGroupLevelCheck<>(new ShareAcknowledgeHandler(shareRequests)));
+        var shareGroupHeartbeat =
+                new ShareGroupLevelCheck<>(MovingGroupCheck.ofShares(links, new ShareGroupHeartbeatHandler(groups)));
+        register(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, 1, shareGroupHeartbeat);
+        var shareGroupDescribe =
+                new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups, context.busyWorkers()));
+        register(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, shareGroupDescribe);
+        var describeShareGroupOffsets = new ShareGroupLevelCheck<>(new DeliveryCountsHandler(
+                new TopicUseHandler(
+                        new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()), configs),
+                shareRequests,
+                shareStore));
+        register(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, describeShareGroupOffsets);
+        var alterShareGroupOffsets = new ShareGroupLevelCheck<>(new DeadLetterTopicHandler(
+                new AlterShareGroupOffsetsHandler(context.busyWorkers(), shareStore), context.deadLetterTopics()));
+        register(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, 0, alterShareGroupOffsets);
+        var deleteShareGroupOffsets =
+                new ShareGroupLevelCheck<>(new DeleteShareGroupOffsetsHandler(context.busyWorkers()));
+        register(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, 0, deleteShareGroupOffsets);
+        var shareFetch = new ShareGroupLevelCheck<>(
+                new ShareFetchHandler(shareRequests, context.limits().fetchMaxBytes()));
+        register(ApiKeys.SHARE_FETCH, 1, 2, shareFetch);
+        var shareAcknowledge = new ShareGroupLevelCheck<>(new ShareAcknowledgeHandler(shareRequests));
+        register(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2, shareAcknowledge);
         register(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, 0, telemetry::subscribe);
         register(ApiKeys.PUSH_TELEMETRY, 0, 0, telemetry::push);
         register(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1, new ListConfigResourcesHandler());
-        register(
-                ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-                0,
-                0,
-                new DescribeTopicPartitionsHandler(context.limits().describedPartitions()));
+        var describeTopicPartitions =
+                new DescribeTopicPartitionsHandler(context.limits().describedPartitions());
+        register(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, 0, describeTopicPartitions);
         register(ApiKeys.INITIALIZE_SHARE_GROUP_STATE, 0, 0, shareStates::initialize);
         register(ApiKeys.READ_SHARE_GROUP_STATE, 0, 0, shareStates::read);
         register(ApiKeys.WRITE_SHARE_GROUP_STATE, 0, 1, shareStates::write);

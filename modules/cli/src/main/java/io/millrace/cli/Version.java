@@ -54,8 +54,8 @@ final class Version extends CliCommand {
             if (failure.exitCode() == ExitCode.USAGE) throw failure;
         }
         if (json) {
-            out().println(Json.toJson(Json.object(
-                    "millrace", program.version(), "commit", program.commit(), "java", java, "cluster", toJson(info))));
+            print(Json.object(
+                    "millrace", program.version(), "commit", program.commit(), "java", java, "cluster", toJson(info)));
         } else {
             out().println("millrace  " + program.format());
             out().println("java      " + java);
@@ -94,7 +94,7 @@ final class Version extends CliCommand {
                 "id", info.clusterId(),
                 "nodes", info.nodes(),
                 "features", info.features(),
-                "versions", info.registered().stream().map(Version::toJson).toList());
+                "versions", Json.array(info.registered(), Version::toJson));
     }
 
     private static Map<String, @Nullable Object> toJson(NodeStatus node) {

@@ -2,8 +2,11 @@ package io.millrace.json;
 
 import java.io.StringWriter;
 import java.math.BigDecimal;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -21,6 +24,11 @@ public final class Json {
             object.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
         }
         return object;
+    }
+
+    /// A JSON array with an element for each of `items`.
+    public static <T> List<?> array(Collection<T> items, Function<T, ?> element) {
+        return items.stream().map(element).toList();
     }
 
     /// The document of a tree of maps, lists and single values.

@@ -1,6 +1,7 @@
 package io.millrace.model;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,6 +43,11 @@ public final class Promise<T> {
         }
         countDown.accept(promises);
         return all;
+    }
+
+    /// Starts `work` for each of `items`, and completes with the values in the same order.
+    public static <I, T> Promise<List<T>> allOf(Collection<I> items, Function<I, Promise<T>> work) {
+        return allOf(items.stream().map(work).toList());
     }
 
     public boolean isDone() {

@@ -36,13 +36,10 @@ final class ArrivalTimes {
                                 .formatted(MAX_RECORDS));
 
             var builder = builderLike(batch);
-            codecs.reader()
-                    .read(
-                            batch,
-                            record -> builder.add(
-                                    TimeToLive.needsArrival(record, ttlMs, nowMs)
-                                            ? TimeToLive.withArrival(record.copy(), nowMs)
-                                            : record.copy()));
+            codecs.reader().read(batch, record -> {
+                boolean needsArrival = TimeToLive.needsArrival(record, ttlMs, nowMs);
+                builder.add(needsArrival ? TimeToLive.withArrival(record.copy(), nowMs) : record.copy());
+            });
             var plain = new RecordBatch(builder.build(), 0);
             // the node could not read it any more
             if (plain.sizeBytes() > config.maxDecompressedBytes())

@@ -55,8 +55,7 @@ public final class CompactionScheduler {
             scheduleNext();
             return;
         }
-        Promise.allOf(shards.all().stream().map(shard -> dirtiest(shard, tried)).toList())
-                .thenAccept(found -> compactDirtiest(found, tried));
+        Promise.allOf(shards.all(), shard -> dirtiest(shard, tried)).thenAccept(found -> compactDirtiest(found, tried));
     }
 
     private Promise<Optional<Candidate>> dirtiest(Shard shard, Set<PartitionId> tried) {

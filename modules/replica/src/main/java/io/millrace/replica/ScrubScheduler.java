@@ -61,9 +61,7 @@ public final class ScrubScheduler {
         isRunning = true;
         boolean areAllLoaded = hasChecked && shards.all().stream().allMatch(shard -> shard.unopenedCount() == 0);
         hasChecked = true;
-        Promise.allOf(shards.all().stream()
-                        .map(shard -> due(shard, areDormantLogsDue))
-                        .toList())
+        Promise.allOf(shards.all(), shard -> due(shard, areDormantLogsDue))
                 .thenAccept(found -> verifyAll(found, areAllLoaded));
     }
 

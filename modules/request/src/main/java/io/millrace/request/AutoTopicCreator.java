@@ -281,26 +281,23 @@ public final class AutoTopicCreator {
 
     private Promise<Map<String, Errors>> create(Shard caller, List<NewTopic> topics) {
         var image = caller.image();
-        return creation.submit(
-                        caller,
-                        new CreateTopics(
-                                topics, creationDefaults(image), image.topics().size(), false),
-                        true)
-                .flatMap(result -> {
-                    var codes = new HashMap<String, Errors>();
-                    if (!(result instanceof ControllerResponse.TopicsCreated(var created))) {
-                        topics.forEach(topic -> codes.put(topic.name(), Errors.LEADER_NOT_AVAILABLE));
-                        return Promise.completed(codes);
-                    }
-                    created.forEach(topic -> codes.put(topic.name(), topic.code()));
-                    created.forEach(this::warnIfRefused);
-                    return barrier.whenUsable(
-                                    caller,
-                                    created.stream()
-                                            .filter(topic -> topic.topic() != null)
-                                            .map(topic -> topic.topic().id())
-                                            .toList())
-                            .map(_ -> codes);
-                });
+        var command =
+                new CreateTopics(topics, creationDefaults(image), image.topics().size(), false);
+        return creation.submit(caller, command, true).flatMap(result -> {
+            var codes = new HashMap<String, Errors>();
+            if (!(result instanceof ControllerResponse.TopicsCreated(var created))) {
+                topics.forEach(topic -> codes.put(topic.name(), Errors.LEADER_NOT_AVAILABLE));
+                return Promise.completed(codes);
+            }
+            created.forEach(topic -> codes.put(topic.name(), topic.code()));
+            created.forEach(this::warnIfRefused);
+            return barrier.whenUsable(
+                            caller,
+                            created.stream()
+                                    .filter(topic -> topic.topic() != null)
+                                    .map(topic -> topic.topic().id())
+                                    .toList())
+                    .map(_ -> codes);
+        });
     }
 }

@@ -60,7 +60,11 @@ public final class AlterConfigsHandlers {
 
     /// The result for one resource, in the form that both responses have.
     private record Outcome(
-            byte type, String name, Errors code, @Nullable String message) {}
+            byte type, String name, Errors code, @Nullable String message) {
+        Outcome(ConfigResource resource, Errors code, @Nullable String message) {
+            this((byte) resource.kind().code(), resource.name(), code, message);
+        }
+    }
 
     public Promise<IncrementalAlterConfigsResponseData> incrementalAlterConfigs(
             RequestContext context, IncrementalAlterConfigsRequestData request) {
@@ -80,14 +84,9 @@ public final class AlterConfigsHandlers {
             } else if (isAnotherBroker(parsed.get()) && !isDown(context, parsed.get())) {
                 decided.add(wrongBroker(parsed.get()));
             } else if (unknownOp.isPresent()) {
-                decided.add(new Outcome(
-                        resource.resourceType(),
-                        resource.resourceName(),
-                        Errors.INVALID_REQUEST,
-                        "unknown operation %d for setting %s"
-                                .formatted(
-                                        unknownOp.get().configOperation(),
-                                        unknownOp.get().name())));
+                var config = unknownOp.get();
+                var message = "unknown operation %d for setting %s".formatted(config.configOperation(), config.name());
+                decided.add(new Outcome(parsed.get(), Errors.INVALID_REQUEST, message));
             } else {
                 var edit = new ConfigEdits(
                         parsed.get(),
@@ -143,8 +142,7 @@ public final class AlterConfigsHandlers {
             RequestContext context, ConfigResource resource, List<ConfigEntry> settings) {
         return namedResources
                 .check(context, resource, settings)
-                .map(refusal ->
-                        new Outcome((byte) resource.kind().code(), resource.name(), refusal.code(), refusal.message()));
+                .map(refusal -> new Outcome(resource, refusal.code(), refusal.message()));
     }
 
     /// Levels of loggers belong to this process, so the controller has no part in them.
@@ -213,14 +211,9 @@ public final class AlterConfigsHandlers {
             for (int i = 0; i < problems.size(); i++) {
                 var change = changes.all().get(i);
                 var resource = changes.resourceOf().apply(change);
-                problems.get(i)
-                        .ifPresentOrElse(
-                                problem -> outcomes.add(new Outcome(
-                                        (byte) resource.kind().code(),
-                                        resource.name(),
-                                        Errors.INVALID_REQUEST,
-                                        problem)),
-                                () -> usable.add(change));
+                var problem = problems.get(i);
+                if (problem.isEmpty()) usable.add(change);
+                else outcomes.add(new Outcome(resource, Errors.INVALID_REQUEST, problem.get()));
             }
             var resources = usable.stream().map(changes.resourceOf()).toList();
             return submit(context, commandOf.apply(usable), resources, outcomes);
@@ -233,11 +226,8 @@ public final class AlterConfigsHandlers {
         return quorum.submit(command, context.shard().loop()).map(result -> {
             var outcomes = new ArrayList<>(decided);
             altered(result, resources)
-                    .forEach(outcome -> outcomes.add(new Outcome(
-                            (byte) outcome.resource().kind().code(),
-                            outcome.resource().name(),
-                            outcome.code(),
-                            outcome.message())));
+                    .forEach(outcome ->
+                            outcomes.add(new Outcome(outcome.resource(), outcome.code(), outcome.message())));
             return outcomes;
         });
     }
@@ -267,8 +257,7 @@ public final class AlterConfigsHandlers {
 
     private Outcome wrongBroker(ConfigResource resource) {
         return new Outcome(
-                (byte) resource.kind().code(),
-                resource.name(),
+                resource,
                 Errors.INVALID_REQUEST,
                 "Unexpected broker id, expected %d or empty string, but received %s"
                         .formatted(nodeId, resource.name()));

@@ -67,13 +67,9 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 results.put(
                         topic.name(), refused(context, topic.name(), Errors.INVALID_REQUEST, "Duplicate topic name."));
             } else if (hasDuplicatePartition(topic)) {
-                results.put(
-                        topic.name(),
-                        refused(
-                                context,
-                                topic.name(),
-                                Errors.INVALID_REPLICA_ASSIGNMENT,
-                                "A partition is assigned more than once."));
+                var code = Errors.INVALID_REPLICA_ASSIGNMENT;
+                var message = "A partition is assigned more than once.";
+                results.put(topic.name(), refused(context, topic.name(), code, message));
             } else if (missingRight.isPresent()) {
                 var refusal = missingRight.get();
                 results.put(topic.name(), refused(context, topic.name(), refusal.code(), refusal.message()));
@@ -86,33 +82,23 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         }
         if (newTopics.isEmpty()) return Promise.completed(response(request, results));
         var image = context.image();
-        return topicCreator
-                .submit(
-                        context.shard(),
-                        new CreateTopics(
-                                newTopics,
-                                topicCreator.creationDefaults(image),
-                                image.topics().size(),
-                                request.validateOnly()))
-                .flatMap(result -> {
-                    if (!(result instanceof TopicsCreated(var created))) {
-                        newTopics.forEach(topic -> results.put(
-                                topic.name(),
-                                refused(
-                                        context,
-                                        topic.name(),
-                                        Errors.NOT_CONTROLLER,
-                                        "the controller is not available, try again")));
-                        return Promise.completed(response(request, results));
-                    }
-                    created.forEach(topic -> results.put(topic.name(), result(context, topic)));
-                    if (request.validateOnly()) return Promise.completed(response(request, results));
-                    var ids = created.stream()
-                            .filter(topic -> topic.topic() != null)
-                            .map(topic -> topic.topic().id())
-                            .toList();
-                    return barrier.whenUsable(context.shard(), ids).map(_ -> response(request, results));
-                });
+        var defaults = topicCreator.creationDefaults(image);
+        var command = new CreateTopics(newTopics, defaults, image.topics().size(), request.validateOnly());
+        return topicCreator.submit(context.shard(), command).flatMap(result -> {
+            if (!(result instanceof TopicsCreated(var created))) {
+                var message = "the controller is not available, try again";
+                for (var topic : newTopics)
+                    results.put(topic.name(), refused(context, topic.name(), Errors.NOT_CONTROLLER, message));
+                return Promise.completed(response(request, results));
+            }
+            created.forEach(topic -> results.put(topic.name(), result(context, topic)));
+            if (request.validateOnly()) return Promise.completed(response(request, results));
+            var ids = created.stream()
+                    .filter(topic -> topic.topic() != null)
+                    .map(topic -> topic.topic().id())
+                    .toList();
+            return barrier.whenUsable(context.shard(), ids).map(_ -> response(request, results));
+        });
     }
 
     /// A view shows the records of its source to others, so its creator has to be allowed to read them.

@@ -54,9 +54,7 @@ public final class DescribeShareGroupOffsetsHandler
     @Override
     public Promise<DescribeShareGroupOffsetsResponseData> handle(
             RequestContext context, DescribeShareGroupOffsetsRequestData request) {
-        return Promise.allOf(request.groups().stream()
-                        .map(group -> describe(context, group))
-                        .toList())
+        return Promise.allOf(request.groups(), group -> describe(context, group))
                 .map(all -> new DescribeShareGroupOffsetsResponseData().setGroups(all));
     }
 

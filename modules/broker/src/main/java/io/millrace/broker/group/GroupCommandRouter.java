@@ -35,12 +35,12 @@ interface GroupCommandRouter {
             List<String> groups,
             BiFunction<Long, String, GroupCommand> command,
             BiFunction<String, GroupResponse, T> toResult) {
-        return Promise.allOf(groups.stream()
-                .map(group -> (group.isEmpty()
+        return Promise.allOf(
+                groups,
+                group -> (group.isEmpty()
                                 ? Promise.<GroupResponse>completed(new Refused(Errors.INVALID_GROUP_ID))
                                 : submit(caller, group, token -> command.apply(token, group)))
-                        .map(response -> toResult.apply(group, response)))
-                .toList());
+                        .map(response -> toResult.apply(group, response)));
     }
 
     /// Submits a command to every group coordinator shard of this node.

@@ -41,9 +41,7 @@ public final class ShareGroupDescribeHandler
                         request.groupIds(),
                         DescribeShareGroup::new,
                         (group, result) -> response(context, group, request.includeAuthorizedOperations(), result))
-                .flatMap(all -> Promise.allOf(all.stream()
-                        .map(group -> withBusyWorkers(context, group))
-                        .toList()))
+                .flatMap(all -> Promise.allOf(all, group -> withBusyWorkers(context, group)))
                 .map(all -> new ShareGroupDescribeResponseData().setGroups(all));
     }
 

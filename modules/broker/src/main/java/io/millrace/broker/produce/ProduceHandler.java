@@ -188,9 +188,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
             resultsByShard.add(shards.call(
                     shard,
                     context.shard(),
-                    owner -> Promise.allOf(indexes.stream()
-                            .map(i -> append(owner, batches.get(i), options, release))
-                            .toList()),
+                    owner -> Promise.allOf(indexes, i -> append(owner, batches.get(i), options, release)),
                     () -> indexes.stream()
                             .map(_ -> refused(Errors.NOT_LEADER_OR_FOLLOWER, release))
                             .toList()));

@@ -54,10 +54,10 @@ public final class CutHandler implements ApiHandler<ListTransactionsRequestData,
     }
 
     private Promise<CutSample> sampleAll(Shard caller, CutRequest.Sample request) {
-        return Promise.allOf(shards.all().stream()
-                        .map(shard -> shards.call(
+        return Promise.allOf(
+                        shards.all(),
+                        shard -> shards.call(
                                 shard, caller, _ -> Promise.completed(sample(shard, request)), () -> CutSample.NONE))
-                        .toList())
                 .map(CutSample::union);
     }
 

@@ -86,10 +86,10 @@ public final class TransactionCoordinator implements TxnCommandRouter {
     }
 
     private Promise<Boolean> onAllGates(Shard caller, Predicate<CommitGate> action) {
-        return Promise.allOf(shards.all().stream()
-                        .map(shard -> shards.call(
+        return Promise.allOf(
+                        shards.all(),
+                        shard -> shards.call(
                                 shard, caller, _ -> Promise.completed(action.test(gates.of(shard))), () -> false))
-                        .toList())
                 .map(results -> !results.contains(false));
     }
 

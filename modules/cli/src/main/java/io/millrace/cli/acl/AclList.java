@@ -34,7 +34,7 @@ final class AclList extends AdminCommand {
     public int execute() throws Exception {
         var acls = Acls.read(kafka()).stream().filter(this::isWanted).toList();
         if (json) {
-            print(Json.object("acls", acls.stream().map(AclFormat::toJson).toList()));
+            print(Json.object("acls", Json.array(acls, AclFormat::toJson)));
             return ExitCode.OK;
         }
         if (acls.isEmpty()) {

@@ -60,8 +60,7 @@ final class AclRemove extends AdminCommand {
         if (arguments.right == null && !dryRun.isSet())
             confirmation.require(context(), "Remove all %d ACLs of %s?".formatted(found.size(), principal));
         if (!dryRun.run(this, Plan.of(new Acls.Delete(found, lastAdministrator.isConfirmed())))) return ExitCode.OK;
-        if (json)
-            print(Json.object("removed", found.stream().map(AclFormat::toJson).toList()));
+        if (json) print(Json.object("removed", Json.array(found, AclFormat::toJson)));
         else found.forEach(acl -> out().println("removed: " + acl));
         return ExitCode.OK;
     }

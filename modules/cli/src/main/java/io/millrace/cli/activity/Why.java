@@ -43,9 +43,7 @@ public final class Why extends AdminCommand {
     public int execute() throws Exception {
         prepareCodecs();
         var diagnoses = examine(kafka());
-        if (json)
-            print(Json.object(
-                    "diagnoses", diagnoses.stream().map(Diagnosis::document).toList()));
+        if (json) print(Json.object("diagnoses", Json.array(diagnoses, Diagnosis::document)));
         else printText(diagnoses);
         return diagnoses.stream().allMatch(each -> each.causes().isEmpty()) ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -68,8 +66,7 @@ public final class Why extends AdminCommand {
             if (isUnknown && ofTopic != Errors.TOPIC_AUTHORIZATION_FAILED)
                 throw CommandException.notFound(
                         "there is no group or topic " + name, "see: millrace group list, or: millrace topic list");
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "there is no group or topic %s that you may describe".formatted(name),
                     "that may be the cause; an administrator finds out with: millrace why " + MissingRight.quote(name),
                     e);

@@ -2,7 +2,6 @@ package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
 import io.millrace.model.UserText;
 import java.io.IOException;
@@ -91,9 +90,7 @@ final class ClusterFile {
                         "a second document begins; join the documents, or apply two files");
             top = new Entry(file, document);
         }
-        if (top == null)
-            throw new CommandException(
-                    ExitCode.USAGE, file + " is empty", "to begin with what exists: millrace export");
+        if (top == null) throw CommandException.usage(file + " is empty", "to begin with what exists: millrace export");
         return top;
     }
 

@@ -142,34 +142,20 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
             if (queue == null) continue;
             var settings = queue.settings();
             entries.add(ClusterFile.entry(
-                    "name",
-                    name,
-                    "topic",
-                    queue.topic(),
-                    "partitions",
-                    queue.partitions(),
-                    "replicas",
-                    queue.topic() == null ? existing.replicas(name) : null,
-                    "retries",
-                    settings.retries(),
-                    "backoff",
-                    time(settings.backoffMs()),
-                    "max-backoff",
-                    time(settings.maxBackoffMs()),
-                    "order",
-                    settings.order(),
-                    "priority",
-                    settings.priority(),
-                    "lock",
-                    time(settings.lockMs()),
-                    "ttl",
-                    time(settings.ttlMs()),
-                    "delay",
-                    time(settings.delayMs()),
-                    "keep-dead",
-                    time(settings.deadRetentionMs()),
-                    "config",
-                    queue.topic() == null ? exportedConfig(existing, name) : null));
+                    "name", name,
+                    "topic", queue.topic(),
+                    "partitions", queue.partitions(),
+                    "replicas", queue.topic() == null ? existing.replicas(name) : null,
+                    "retries", settings.retries(),
+                    "backoff", time(settings.backoffMs()),
+                    "max-backoff", time(settings.maxBackoffMs()),
+                    "order", settings.order(),
+                    "priority", settings.priority(),
+                    "lock", time(settings.lockMs()),
+                    "ttl", time(settings.ttlMs()),
+                    "delay", time(settings.delayMs()),
+                    "keep-dead", time(settings.deadRetentionMs()),
+                    "config", queue.topic() == null ? exportedConfig(existing, name) : null));
         }
         return entries;
     }

@@ -158,12 +158,9 @@ final class SchemaSection implements Section {
     private Object body(Schema schema) {
         var references = schema.references().stream()
                 .map(each -> Json.object(
-                        "name",
-                        each.json().get("name"),
-                        "subject",
-                        each.subject(),
-                        "version",
-                        numbers.getOrDefault(each.address(), each.number())))
+                        "name", each.json().get("name"),
+                        "subject", each.subject(),
+                        "version", numbers.getOrDefault(each.address(), each.number())))
                 .toList();
         return Json.object("schemaType", schema.type(), "schema", schema.text(), "references", references);
     }
@@ -181,10 +178,8 @@ final class SchemaSection implements Section {
             boolean isCompatible = Boolean.TRUE.equals(result.get("is_compatible"));
             isChecked = !changed.contains(subject) && (isCompatible || !hasNewLevel);
             if (isChecked && !isCompatible)
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        "the schema does not fit subject %s: %s".formatted(subject, result.get("messages")),
-                        null);
+                throw CommandException.failed(
+                        "the schema does not fit subject %s: %s".formatted(subject, result.get("messages")), null);
         }
         changed.add(subject);
         if (wanted.address() != null) pending.add(wanted.address());

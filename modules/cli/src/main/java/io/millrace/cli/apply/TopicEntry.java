@@ -1,7 +1,6 @@
 package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
@@ -70,8 +69,8 @@ record TopicEntry(
     Plan plan(RequestSender kafka, ExistingTopics existing) throws Exception {
         if (!existing.has(name)) return Plan.of(new CreateTopics(new TopicSpec(name, partitions, replicas, config)));
         if (existing.view(name).isPresent())
-            throw new CommandException(
-                    ExitCode.FAILED, name + " exists, and is a view", "delete the view first, or choose another name");
+            throw CommandException.failed(
+                    name + " exists, and is a view", "delete the view first, or choose another name");
         var present = existing.config(name);
         var changed = new TreeMap<>(config);
         changed.entrySet().removeIf(setting -> isSame(setting.getValue(), present.get(setting.getKey())));
@@ -114,14 +113,10 @@ record TopicEntry(
         for (var name : existing.managed())
             if (existing.view(name).isEmpty() && !existing.isOfQueue(name))
                 entries.add(ClusterFile.entry(
-                        "name",
-                        name,
-                        "partitions",
-                        existing.partitions(name),
-                        "replicas",
-                        existing.replicas(name),
-                        "config",
-                        export(existing.config(name))));
+                        "name", name,
+                        "partitions", existing.partitions(name),
+                        "replicas", existing.replicas(name),
+                        "config", export(existing.config(name))));
         return entries;
     }
 

@@ -1,7 +1,6 @@
 package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.queue.QueueDeletion;
@@ -175,8 +174,7 @@ final class TopicSection implements Section {
                 .map(Map.Entry::getKey)
                 .findFirst();
         if (new QueueQueries(kafka).mayHaveOtherQueues(topic, known.orElse("")))
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "--prune would delete %s, which a queue of another user may need".formatted(topic),
                     "delete your own queues on it first, or ask an administrator");
     }
@@ -193,8 +191,7 @@ final class TopicSection implements Section {
         for (var name : defined) users.put(name, "the file");
         for (var topic : deleted)
             if (users.containsKey(topic))
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "--prune would delete %s, which %s needs".formatted(topic, users.get(topic)),
                         "list both in the file, or neither; a queue that only its workers have made needs: millrace queue delete NAME");
     }

@@ -1,7 +1,6 @@
 package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
@@ -31,10 +30,8 @@ record ViewEntry(Entry entry, String name, ViewDefinition view) {
                 .filter(found -> found.source().equals(view.source())
                         && found.filter().strip().equals(view.filter()))
                 .isPresent()) return Plan.of();
-        throw new CommandException(
-                ExitCode.FAILED,
-                name + " exists, and is not this view",
-                "a view cannot be changed; give the new view another name");
+        throw CommandException.failed(
+                name + " exists, and is not this view", "a view cannot be changed; give the new view another name");
     }
 
     private record Create(String name, ViewDefinition view, boolean isSourceInFile) implements Step {

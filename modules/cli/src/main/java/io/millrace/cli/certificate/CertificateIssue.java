@@ -3,7 +3,6 @@ package io.millrace.cli.certificate;
 import io.millrace.certificate.CertificateSubject;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,8 +40,7 @@ final class CertificateIssue extends CliCommand {
     public int run() throws CommandException {
         var file = out == null ? Path.of(name + ".pem") : out;
         if (Files.exists(file))
-            throw new CommandException(
-                    ExitCode.FAILED, file + " exists", "renew its certificate with: millrace cert renew " + file);
+            throw CommandException.failed(file + " exists", "renew its certificate with: millrace cert renew " + file);
         var subject = hosts.isEmpty() ? CertificateSubject.client(name) : CertificateSubject.server(name, hosts);
         return issuer.issue(subject, file, this);
     }

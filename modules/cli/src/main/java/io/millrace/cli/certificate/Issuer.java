@@ -46,8 +46,7 @@ final class Issuer {
     int renew(Path file, CliCommand command) throws CommandException {
         var existing = CertifiedKey.parse(read(file)).chain();
         if (!authority().hasKeyOf(existing.getLast()))
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "the cluster has not issued %s, and who trusts its issuer would refuse a new one".formatted(file),
                     "renew it where it was issued; if that was another cluster, name a data directory of it: "
                             + "--data DIR");
@@ -61,7 +60,7 @@ final class Issuer {
         try {
             SecretFile.replace(file, issued.toPem());
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "%s cannot be written: %s".formatted(file, e), null, e);
+            throw CommandException.failed("%s cannot be written: %s".formatted(file, e), null, e);
         }
         var expiry = issued.certificate().getNotAfter().toInstant();
         if (json)

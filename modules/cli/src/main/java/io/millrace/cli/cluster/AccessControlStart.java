@@ -1,7 +1,6 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import java.util.ArrayList;
@@ -27,15 +26,13 @@ final class AccessControlStart {
             if (rules == null) continue;
             var problem = AccessSettings.problem(node.getValue());
             if (!problem.isEmpty())
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "node %d could not be started any more: %s".formatted(node.getKey(), problem),
                         "correct its settings and restart it; then run this again");
             (rules.allowsResourcesWithoutAcl() ? enforcing : refusing).add(node.getKey());
         }
         if (!refusing.isEmpty())
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     ("clients could not use %s any more, except super.users: authorizer.class.name is set there, "
                                     + "and the cluster has 0 ACLs")
                             .formatted(names(refusing)),

@@ -40,8 +40,7 @@ final class ClusterInvite extends CliCommand {
         var node = NodeDataDir.read(data);
         var address = node.addresses().get(node.nodeId());
         if (address == null) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "the node in %s has not been started yet, so its address is unknown".formatted(data),
                     "start it: millrace start --data " + data);
         }
@@ -69,7 +68,7 @@ final class ClusterInvite extends CliCommand {
 
     private void print(String startCommand, String address, String token) {
         var command = context().replaceProgramName(startCommand.strip());
-        if (json) out().println(Json.toJson(Json.object("join", address, "token", token, "command", command)));
+        if (json) print(Json.object("join", address, "token", token, "command", command));
         else out().println(command);
     }
 

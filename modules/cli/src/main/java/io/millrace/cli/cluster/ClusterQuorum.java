@@ -48,10 +48,8 @@ final class ClusterQuorum extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var quorum = ClusterState.awaitQuorum(kafka(), connectionOptions.timeout())
-                .orElseThrow(() -> new CommandException(
-                        ExitCode.FAILED,
-                        "the metadata quorum has no leader: more than half of its voters must be up",
-                        HINT));
+                .orElseThrow(() -> CommandException.failed(
+                        "the metadata quorum has no leader: more than half of its voters must be up", HINT));
         var rows = rows(quorum);
         if (json) {
             print(Json.object(
@@ -59,14 +57,14 @@ final class ClusterQuorum extends AdminCommand {
                     "term", quorum.leaderEpoch(),
                     "committed", quorum.highWatermark(),
                     "nodes",
-                            rows.stream()
-                                    .map(row -> Json.object(
+                            Json.array(
+                                    rows,
+                                    row -> Json.object(
                                             "id", row.id(),
                                             "role", row.role(),
                                             "index", row.index(),
                                             "behind", row.behind(),
-                                            "heardMs", row.lastContactMs()))
-                                    .toList()));
+                                            "heardMs", row.lastContactMs()))));
             return ExitCode.OK;
         }
         out().println("leader     " + quorum.leaderId());

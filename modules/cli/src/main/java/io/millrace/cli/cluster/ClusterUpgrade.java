@@ -70,8 +70,7 @@ final class ClusterUpgrade extends AdminCommand {
     public int execute() throws Exception {
         var levels = ClusterFeatures.describe(kafka()).clusterLevels();
         if (isOlderRelease(levels))
-            throw new CommandException(
-                    ExitCode.FAILED, "the node that responded runs an older release", RESTART_ADVICE);
+            throw CommandException.failed("the node that responded runs an older release", RESTART_ADVICE);
         int from = levels.orElseThrow().current();
         int to = levels.get().supported();
         var changes = new ArrayList<String>();
@@ -99,7 +98,7 @@ final class ClusterUpgrade extends AdminCommand {
             else plan.run(kafka());
         } catch (ClientException | UnsupportedVersionException e) {
             if (e instanceof ClientException refused && !refused.is(Errors.UNSUPPORTED_VERSION)) throw e;
-            throw new CommandException(ExitCode.FAILED, "a node runs an older release", RESTART_ADVICE, e);
+            throw CommandException.failed("a node runs an older release", RESTART_ADVICE, e);
         }
     }
 

@@ -8,7 +8,6 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.json.Json;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -92,7 +91,7 @@ final class ClusterWait extends CliCommand {
 
     private int report(RestartReadiness readiness) {
         if (json) {
-            out().println(Json.toJson(readiness.toJson()));
+            print(readiness.toJson());
             return ExitCode.OK;
         }
         out().println("ready: %s up, %s fully replicated"
@@ -112,9 +111,8 @@ final class ClusterWait extends CliCommand {
         return switch (last) {
             case Unreachable(var failure) -> failure;
             case Reached(var readiness) -> {
-                if (json) out().println(Json.toJson(readiness.toJson()));
-                yield new CommandException(
-                        ExitCode.FAILED,
+                if (json) print(readiness.toJson());
+                yield CommandException.failed(
                         "do not stop another node yet: after %s, %s"
                                 .formatted(DurationFormat.formatSeconds(timeout), last.obstacles()),
                         "see: millrace node list   (or wait longer: --timeout 1h)");

@@ -116,7 +116,7 @@ public final class DevCluster extends CliCommand {
         var launcher =
                 Path.of(System.getProperty("millrace.home", "")).resolve("bin").resolve("millrace");
         if (Files.isExecutable(launcher)) return launcher.toAbsolutePath();
-        throw new CommandException(ExitCode.USAGE, "only the launcher script can start nodes", "run: bin/millrace dev");
+        throw CommandException.usage("only the launcher script can start nodes", "run: bin/millrace dev");
     }
 
     private List<DevNode> nodes() throws CommandException, IOException {
@@ -165,8 +165,7 @@ public final class DevCluster extends CliCommand {
     private void awaitReady(List<DevNode> nodes, List<CompletableFuture<Integer>> exits) throws Exception {
         var allReady =
                 CompletableFuture.allOf(nodes.stream().map(DevNode::ready).toArray(CompletableFuture<?>[]::new));
-        var failure = new CommandException(
-                ExitCode.FAILED,
+        var failure = CommandException.failed(
                 "a node did not start; see its last log lines above",
                 "if a port is in use, choose another range with --port");
         for (var exit : exits) {
@@ -229,26 +228,17 @@ public final class DevCluster extends CliCommand {
     private String toJson(List<DevNode> nodes) {
         var described = nodes.stream()
                 .map(node -> Json.object(
-                        "id",
-                        node.number(),
-                        "address",
-                        node.clientAddress(),
-                        "http",
-                        "http://" + node.httpAddress(),
-                        "pid",
-                        node.pid().orElse(null)))
+                        "id", node.number(),
+                        "address", node.clientAddress(),
+                        "http", "http://" + node.httpAddress(),
+                        "pid", node.pid().orElse(null)))
                 .toList();
         return Json.toJson(Json.object(
-                "bootstrap",
-                clientAddresses(nodes),
-                "http",
-                "http://" + nodes.getFirst().httpAddress(),
-                "data",
-                directory().toAbsolutePath().toString(),
-                "pid",
-                ProcessHandle.current().pid(),
-                "nodes",
-                described));
+                "bootstrap", clientAddresses(nodes),
+                "http", "http://" + nodes.getFirst().httpAddress(),
+                "data", directory().toAbsolutePath().toString(),
+                "pid", ProcessHandle.current().pid(),
+                "nodes", described));
     }
 
     private List<String> summary(List<DevNode> nodes) {

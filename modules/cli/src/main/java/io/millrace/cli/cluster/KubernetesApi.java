@@ -73,8 +73,7 @@ final class KubernetesApi implements AutoCloseable {
         var host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
         var port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         if (host.isEmpty())
-            throw new CommandException(
-                    ExitCode.FAILED, "this is no pod of Kubernetes: KUBERNETES_SERVICE_HOST is not set", null);
+            throw CommandException.failed("this is no pod of Kubernetes: KUBERNETES_SERVICE_HOST is not set", null);
         try {
             var url = URI.create("https://%s:%s".formatted(host.contains(":") ? "[" + host + "]" : host, port));
             var http = HttpClient.newBuilder()
@@ -112,8 +111,7 @@ final class KubernetesApi implements AutoCloseable {
         if (found.isEmpty()) return Optional.empty();
         var tree = found.get();
         if (!(tree.at("spec", "replicas") instanceof Long replicas))
-            throw new CommandException(
-                    ExitCode.FAILED, "the response of the Kubernetes API has no spec.replicas", null);
+            throw CommandException.failed("the response of the Kubernetes API has no spec.replicas", null);
         long first = tree.at("spec", "ordinals", "start") instanceof Long start ? start : 0;
         return Optional.of(new Ordinals(first, first + replicas));
     }
@@ -154,11 +152,9 @@ final class KubernetesApi implements AutoCloseable {
         if (response.statusCode() == 200) return Optional.of(body);
         var reason = body.at("message") instanceof String message ? message : "status " + response.statusCode();
         var failure = "cannot %s from the Kubernetes API: %s".formatted(action, reason);
-        if (isOverloaded(response)) throw new CommandException(ExitCode.FAILED, failure, null, new IOException(reason));
-        throw new CommandException(
-                ExitCode.FAILED,
-                failure,
-                response.statusCode() == 403 ? "the service account needs permission to " + action : null);
+        if (isOverloaded(response)) throw CommandException.failed(failure, null, new IOException(reason));
+        throw CommandException.failed(
+                failure, response.statusCode() == 403 ? "the service account needs permission to " + action : null);
     }
 
     /// Whether a request has failed because the API is unreachable or overloaded, and not because it was refused.

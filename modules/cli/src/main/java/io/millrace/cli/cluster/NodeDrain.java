@@ -137,8 +137,7 @@ final class NodeDrain extends AdminCommand {
     }
 
     private CommandException notDrainedError(List<LedPartition> remaining) {
-        return new CommandException(
-                ExitCode.FAILED, notDrainedMessage(id, remaining), "to undo the drain: " + undoCommand());
+        return CommandException.failed(notDrainedMessage(id, remaining), "to undo the drain: " + undoCommand());
     }
 
     /// Example: `node 1 stays drained, but still leads 1 partition; no other node has a replica of orders-0`

@@ -54,8 +54,7 @@ final class NodeEmptying {
     /// What would move. Changes nothing.
     BalancePlan plan() throws Exception {
         if (!canMoveReplicas())
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "replicas cannot be moved until the upgrade of the cluster is complete",
                     "when all nodes run the new release: millrace cluster upgrade");
         return BalanceQuery.plan(command.kafka(), new PlanRequest.EmptyNode(node.id(), movesTo));
@@ -114,8 +113,7 @@ final class NodeEmptying {
                         .toList();
         if (obstacles.isEmpty()) return;
         int more = obstacles.size() - 1;
-        throw new CommandException(
-                ExitCode.FAILED,
+        throw CommandException.failed(
                 "node %d cannot be emptied: %s%s"
                         .formatted(
                                 node.id(),
@@ -152,8 +150,7 @@ final class NodeEmptying {
             if (left.offline().size() == left.partitions()) throw onlyOfflineLeft(left.offline());
             long nowNs = System.nanoTime();
             if (nowNs - deadlineNs > 0)
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "node %d still has %s".formatted(node.id(), describe(left)),
                         "the cluster goes on; to see how far it is, type the same command again");
             long moved = (long) reportedPartitions - left.partitions();
@@ -173,8 +170,7 @@ final class NodeEmptying {
     private CommandException onlyOfflineLeft(List<TopicPartition> offline) {
         var first = offline.getFirst();
         boolean isOne = offline.size() == 1;
-        return new CommandException(
-                ExitCode.FAILED,
+        return CommandException.failed(
                 "node %d still has %s%s: without a leader, there is nothing to copy from; all other partitions have moved"
                         .formatted(node.id(), first, isOne ? "" : " and %d more".formatted(offline.size() - 1)),
                 "start the nodes with their records, or give these up, then repeat this command: millrace topic recover-partition "

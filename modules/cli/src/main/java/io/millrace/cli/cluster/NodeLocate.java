@@ -43,7 +43,7 @@ final class NodeLocate extends CliCommand {
             String rack = rackLabel.isEmpty() ? null : rack(api);
             String address = serviceName.isEmpty() ? null : awaitAddress(api);
             if (json) {
-                out().println(Json.toJson(Json.object("rack", rack, "address", address)));
+                print(Json.object("rack", rack, "address", address));
             } else {
                 if (rack != null) out().println("rack " + rack);
                 if (address != null) out().println("address " + address);

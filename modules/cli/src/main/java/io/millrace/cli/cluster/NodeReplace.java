@@ -46,13 +46,11 @@ final class NodeReplace extends AdminCommand {
         if (node.roles().isBroker()
                 ? !target.roles().isBroker()
                 : !target.roles().isController())
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "node %d cannot replace node %d: it is only a %s".formatted(successor, old, target.roles()),
                     "see: millrace node list");
         if (target.state() != NodeState.UP || (node.roles().isBroker() && !target.takesReplicas()))
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "node %d cannot take replicas: it is %s".formatted(successor, target.describeState()),
                     "see: millrace node list");
         var emptying = new NodeEmptying(this, node, Integer.toString(successor));

@@ -2,7 +2,6 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -60,8 +59,7 @@ final class SafeStop {
             } catch (IOException | ApiException e) {
                 var message = "unknown whether it is safe to stop: " + e.getMessage();
                 unknownNs += System.nanoTime() - startNs + POLL_INTERVAL.toNanos();
-                if (unknownNs > UNKNOWN_TIMEOUT.toNanos())
-                    throw new CommandException(ExitCode.FAILED, message, null, e);
+                if (unknownNs > UNKNOWN_TIMEOUT.toNanos()) throw CommandException.failed(message, null, e);
                 report(message);
             }
         }

@@ -1,12 +1,11 @@
 package io.millrace.cli.command;
 
 import io.millrace.client.RequestSender;
-import io.millrace.json.Json;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,17 +59,12 @@ public abstract class AdminCommand extends CliCommand {
     }
 
     /// Waits for a response. Throws the cause of an `ExecutionException` instead of the exception itself.
-    public static <T> T await(KafkaFuture<T> response) throws Exception {
+    public static <T> T await(Future<T> response) throws Exception {
         try {
             return response.get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }
-    }
-
-    /// Prints one JSON document.
-    public final void print(Object tree) {
-        out().println(Json.toJson(tree));
     }
 
     public final void print(Table table) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.json.Json;
 import io.millrace.wire.library.NativeLibraries;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -22,6 +23,11 @@ public abstract class CliCommand implements Callable<Integer> {
 
     public final StandardOutput out() {
         return context().out();
+    }
+
+    /// Prints one JSON document.
+    public final void print(Object tree) {
+        out().println(Json.toJson(tree));
     }
 
     /// Prints a line to standard error, so that scripts do not find it in the output. On a terminal it is after

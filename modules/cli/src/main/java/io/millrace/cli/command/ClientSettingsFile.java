@@ -38,7 +38,7 @@ public final class ClientSettingsFile {
             properties.load(new StringReader(UserText.decode(Files.readAllBytes(file))));
         } catch (IOException | IllegalArgumentException e) {
             var failure = ErrorExplanation.ofFile(e, file);
-            throw new CommandException(ExitCode.USAGE, option + ": " + failure.getMessage(), null, e);
+            throw CommandException.usage(option + ": " + failure.getMessage(), null, e);
         }
         var settings = new HashMap<String, String>();
         for (var name : properties.stringPropertyNames()) {
@@ -61,7 +61,7 @@ public final class ClientSettingsFile {
         } catch (IllegalArgumentException e) {
             var protocol = settings.getOrDefault("security.protocol", "").toUpperCase(Locale.ROOT);
             if (!protocol.contains("SSL")) return settings; // only HTTPS may need them, and reports it then
-            throw new CommandException(ExitCode.FAILED, "%s: %s".formatted(file, e.getMessage()), null, e);
+            throw CommandException.failed("%s: %s".formatted(file, e.getMessage()), null, e);
         }
     }
 }

@@ -17,33 +17,19 @@ import java.util.regex.Matcher;
 
 /// The environment in which a command runs: standard streams, environment variables, and whether the streams are
 /// terminals.
-public final class CommandContext {
+public record CommandContext(
+        InputStream in,
+        StandardOutput out,
+        PrintStream err,
+        Map<String, String> environment,
+        String programName,
+        boolean isInputTerminal,
+        boolean isOutputTerminal) {
 
     private static final String PROGRAM = "millrace";
 
-    private final InputStream in;
-    private final StandardOutput out;
-    private final PrintStream err;
-    private final Map<String, String> environment;
-    private final String programName;
-    private final boolean isInputTerminal;
-    private final boolean isOutputTerminal;
-
-    private CommandContext(
-            InputStream in,
-            StandardOutput out,
-            PrintStream err,
-            Map<String, String> environment,
-            String programName,
-            boolean isInputTerminal,
-            boolean isOutputTerminal) {
-        this.in = in;
-        this.out = out;
-        this.err = err;
-        this.environment = Map.copyOf(environment);
-        this.programName = programName;
-        this.isInputTerminal = isInputTerminal;
-        this.isOutputTerminal = isOutputTerminal;
+    public CommandContext {
+        environment = Map.copyOf(environment);
     }
 
     /// The streams and variables of this process.
@@ -78,30 +64,9 @@ public final class CommandContext {
         return new CommandContext(in, out, err, environment, programName, true, true);
     }
 
-    public InputStream in() {
-        return in;
-    }
-
-    public StandardOutput out() {
-        return out;
-    }
-
-    public PrintStream err() {
-        return err;
-    }
-
-    public Map<String, String> environment() {
-        return environment;
-    }
-
     /// Whether the user can be asked for confirmation: input and output are terminals.
     boolean canPrompt() {
         return isInputTerminal && isOutputTerminal;
-    }
-
-    /// Whether standard input is a terminal.
-    public boolean isInputTerminal() {
-        return isInputTerminal;
     }
 
     /// Whether output may be bold: on a terminal only, and never when `NO_COLOR` is set.

@@ -27,6 +27,22 @@ public final class CommandException extends Exception {
         return new CommandException(ExitCode.USAGE, message, null);
     }
 
+    public static CommandException usage(String message, @Nullable String hint) {
+        return new CommandException(ExitCode.USAGE, message, hint);
+    }
+
+    public static CommandException usage(String message, @Nullable String hint, @Nullable Throwable cause) {
+        return new CommandException(ExitCode.USAGE, message, hint, cause);
+    }
+
+    public static CommandException failed(String message, @Nullable String hint) {
+        return new CommandException(ExitCode.FAILED, message, hint);
+    }
+
+    public static CommandException failed(String message, @Nullable String hint, @Nullable Throwable cause) {
+        return new CommandException(ExitCode.FAILED, message, hint, cause);
+    }
+
     public static CommandException notFound(String message, @Nullable String hint) {
         return new CommandException(ExitCode.NOT_FOUND, message, hint);
     }

@@ -23,25 +23,22 @@ public final class Confirmation {
     public <T> void require(CommandContext context, String question, T planned, Callable<T> current) throws Exception {
         require(context, question);
         if (!yes && !planned.equals(current.call()))
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "the cluster has changed since the question; nothing was changed",
-                    "repeat the command");
+            throw CommandException.failed(
+                    "the cluster has changed since the question; nothing was changed", "repeat the command");
     }
 
     /// Returns if the user confirms, by `--yes` or at the prompt; throws otherwise.
     public void require(CommandContext context, String question) throws CommandException, IOException {
         if (yes) return;
         if (!context.canPrompt()) {
-            throw new CommandException(
-                    ExitCode.USAGE, "cannot ask for confirmation without a terminal", "add --yes to confirm");
+            throw CommandException.usage("cannot ask for confirmation without a terminal", "add --yes to confirm");
         }
         context.out().flush();
         context.err().print(question + " [y/N] ");
         context.err().flush();
         var answer = new BufferedReader(new InputStreamReader(context.in(), StandardCharsets.UTF_8)).readLine();
         if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
-            throw new CommandException(ExitCode.FAILED, "nothing was changed", null);
+            throw CommandException.failed("nothing was changed", null);
         }
     }
 }

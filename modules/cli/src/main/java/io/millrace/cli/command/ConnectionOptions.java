@@ -177,8 +177,8 @@ public final class ConnectionOptions {
             if (host.isEmpty() || port < 1) throw new IllegalArgumentException("no host, or port 0");
             return InetSocketAddress.createUnresolved(host, port);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(
-                    ExitCode.USAGE, "'" + address + "' is not HOST:PORT", "for example: --bootstrap 127.0.0.1:9092", e);
+            throw CommandException.usage(
+                    "'" + address + "' is not HOST:PORT", "for example: --bootstrap 127.0.0.1:9092", e);
         }
     }
 

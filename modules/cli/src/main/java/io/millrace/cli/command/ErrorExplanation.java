@@ -80,46 +80,37 @@ public final class ErrorExplanation {
                 new CommandException(ExitCode.NOT_FOUND, messageOf(e), "see: millrace group list", e);
             case ResourceNotFoundException e -> new CommandException(ExitCode.NOT_FOUND, messageOf(e), null, e);
             case GroupNotEmptyException e ->
-                new CommandException(
-                        ExitCode.FAILED,
-                        "the group has members",
-                        "stop them first; see: millrace group describe GROUP",
-                        e);
+                CommandException.failed(
+                        "the group has members", "stop them first; see: millrace group describe GROUP", e);
             case CommitFailedException e ->
-                new CommandException(
-                        ExitCode.FAILED,
+                CommandException.failed(
                         "the group has removed this member, so its last offsets are not committed",
                         "the last records may be printed again; the output may have been read too slowly",
                         e);
             case AuthenticationException e ->
-                new CommandException(
-                        ExitCode.FAILED,
+                CommandException.failed(
                         "login refused by " + bootstrap + ": " + messageOf(e) + causeOf(e),
                         "check --command-config",
                         e);
             case SecurityDisabledException e ->
-                new CommandException(
-                        ExitCode.FAILED,
+                CommandException.failed(
                         "the cluster at " + bootstrap + " has no access control",
                         "set authorizer.class.name on its nodes; see docs/security.md",
                         e);
             case AuthorizationException e ->
-                new CommandException(
-                        ExitCode.FAILED, "not allowed: " + messageOf(e), rights.hint(e, connectionOptions.user()), e);
+                CommandException.failed("not allowed: " + messageOf(e), rights.hint(e, connectionOptions.user()), e);
             case UnsupportedVersionException e ->
-                new CommandException(
-                        ExitCode.FAILED, "the cluster at " + bootstrap + " cannot do this: " + messageOf(e), null, e);
-            case InvalidTopicException e -> new CommandException(ExitCode.USAGE, messageOf(e), null, e);
+                CommandException.failed("the cluster at " + bootstrap + " cannot do this: " + messageOf(e), null, e);
+            case InvalidTopicException e -> CommandException.usage(messageOf(e), null, e);
             case InvalidReplicationFactorException e ->
-                new CommandException(
-                        ExitCode.FAILED,
+                CommandException.failed(
                         "there are fewer nodes than replicas",
                         "each replica needs its own node; see which are up: millrace node list",
                         e);
             case TimeoutException e -> noResponse(e, connectionOptions, context);
             case DisconnectException e -> noResponse(e, connectionOptions, context);
             case NetworkException e -> noResponse(e, connectionOptions, context);
-            case ApiException e -> new CommandException(ExitCode.FAILED, messageOf(e), null, e);
+            case ApiException e -> CommandException.failed(messageOf(e), null, e);
             default -> ofLocal(thrown);
         };
     }
@@ -145,26 +136,21 @@ public final class ErrorExplanation {
             case WakeupException e -> new CommandException(ExitCode.INTERRUPTED, "stopped", null, e);
             case InterruptException e -> new CommandException(ExitCode.INTERRUPTED, "stopped", null, e);
             case ConfigException e ->
-                new CommandException(
-                        ExitCode.USAGE,
-                        "the Kafka client rejects its configuration: " + messageOf(e),
-                        "check --command-config",
-                        e);
+                CommandException.usage(
+                        "the Kafka client rejects its configuration: " + messageOf(e), "check --command-config", e);
             case KafkaException e
             when e.getCause() instanceof Exception cause && cause instanceof KafkaException -> ofLocal(cause);
             case KafkaException e when e.getCause() instanceof LoginException cause -> ofLogin(cause);
             case KafkaException e
             when messageOf(e).contains("No serviceName defined") ->
-                new CommandException(
-                        ExitCode.FAILED,
+                CommandException.failed(
                         "a login with Kerberos needs the name of the service",
                         "add to --command-config: sasl.kerberos.service.name=kafka, or another sasl.mechanism than GSSAPI",
                         e);
             case FileSystemException e when e.getFile() != null -> ofFile(e, Path.of(e.getFile()));
-            case IOException e -> new CommandException(ExitCode.FAILED, messageOf(e), null, e);
+            case IOException e -> CommandException.failed(messageOf(e), null, e);
             default ->
-                new CommandException(
-                        ExitCode.FAILED,
+                CommandException.failed(
                         "unexpected " + thrown.getClass().getSimpleName() + ": " + messageOf(thrown),
                         "run it again with --debug for the stack trace",
                         thrown);
@@ -174,13 +160,11 @@ public final class ErrorExplanation {
     /// The client has got no ticket or token, so it has not asked the cluster yet.
     private static CommandException ofLogin(LoginException thrown) {
         if (messageOf(thrown).contains("asked for a password"))
-            return new CommandException(
-                    ExitCode.FAILED,
+            return CommandException.failed(
                     "there is no Kerberos ticket, and no key to get one with",
                     "run kinit, or check keyTab and principal in --command-config",
                     thrown);
-        return new CommandException(
-                ExitCode.FAILED,
+        return CommandException.failed(
                 "cannot get a ticket or token for the login: " + messageOf(thrown),
                 "check --command-config, and that the KDC or the identity provider can be reached",
                 thrown);
@@ -190,10 +174,8 @@ public final class ErrorExplanation {
     public static CommandException ofFile(Exception thrown, Path path) {
         return switch (thrown) {
             case NoSuchFileException e -> new CommandException(ExitCode.NOT_FOUND, "no such file: " + path, null, e);
-            case AccessDeniedException e ->
-                new CommandException(ExitCode.FAILED, "no permission to read " + path, null, e);
-            default ->
-                new CommandException(ExitCode.FAILED, "cannot read " + path + ": " + messageOf(thrown), null, thrown);
+            case AccessDeniedException e -> CommandException.failed("no permission to read " + path, null, e);
+            default -> CommandException.failed("cannot read " + path + ": " + messageOf(thrown), null, thrown);
         };
     }
 

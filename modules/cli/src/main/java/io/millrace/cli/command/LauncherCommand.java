@@ -22,8 +22,7 @@ public abstract class LauncherCommand extends CliCommand {
 
     @Override
     public final int run() throws CommandException {
-        throw new CommandException(
-                ExitCode.USAGE,
+        throw CommandException.usage(
                 "this program only connects to running clusters; the launcher script bin/millrace " + action,
                 String.join(" ", "run: bin/millrace", name, String.join(" ", arguments))
                         .strip());

@@ -73,8 +73,7 @@ final class ConfigImport extends CliCommand {
         try {
             return UserText.decode(bytes);
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.USAGE, file + " is not text; it does not seem to be a settings file", null, e);
+            throw CommandException.usage(file + " is not text; it does not seem to be a settings file", null, e);
         }
     }
 
@@ -121,31 +120,26 @@ final class ConfigImport extends CliCommand {
     }
 
     private void printJson(KafkaConfigImport imported) {
-        out().println(Json.toJson(Json.object(
-                "file",
-                file.toString(),
+        print(Json.object(
+                "file", file.toString(),
                 "settings",
-                imported.settings().stream()
-                        .map(setting -> Json.object(
-                                "line",
-                                setting.line(),
-                                "name",
-                                setting.name(),
-                                "result",
-                                setting.outcome().toString(),
-                                "newName",
-                                setting.isKept() ? setting.newName() : null,
-                                "newValue",
-                                setting.isKept() ? shownValue(setting) : null,
-                                "reason",
-                                setting.explanation().isEmpty() ? null : setting.explanation()))
-                        .toList(),
-                "problems",
-                imported.problems().stream()
-                        .map(StartupConfig.Problem::toString)
-                        .toList(),
-                "written",
-                out == null ? null : out.toString())));
+                        Json.array(
+                                imported.settings(),
+                                setting -> Json.object(
+                                        "line",
+                                        setting.line(),
+                                        "name",
+                                        setting.name(),
+                                        "result",
+                                        setting.outcome().toString(),
+                                        "newName",
+                                        setting.isKept() ? setting.newName() : null,
+                                        "newValue",
+                                        setting.isKept() ? shownValue(setting) : null,
+                                        "reason",
+                                        setting.explanation().isEmpty() ? null : setting.explanation())),
+                "problems", Json.array(imported.problems(), StartupConfig.Problem::toString),
+                "written", out == null ? null : out.toString()));
     }
 
     private static String shownValue(Setting setting) {

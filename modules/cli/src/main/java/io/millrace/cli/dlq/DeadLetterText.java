@@ -28,14 +28,10 @@ final class DeadLetterText {
     /// @param knowsState whether the user may know it
     static Map<String, @Nullable Object> toJson(DeadLetter letter, boolean knowsState) {
         var tree = Json.object(
-                "partition",
-                letter.partition(),
-                "offset",
-                letter.record().offset(),
-                "timestamp",
-                letter.record().timestampMs(),
-                "state",
-                knowsState ? letter.state().toString() : null);
+                "partition", letter.partition(),
+                "offset", letter.record().offset(),
+                "timestamp", letter.record().timestampMs(),
+                "state", knowsState ? letter.state().toString() : null);
         var origin = letter.origin();
         if (origin == null) return tree;
         tree.put(

@@ -86,14 +86,9 @@ final class DlqList extends DlqCommand {
         letters.sort(Comparator.comparingLong(letter -> letter.record().timestampMs()));
         if (json) {
             print(Json.object(
-                    "topic",
-                    name,
-                    "records",
-                    letters.stream()
-                            .map(letter -> DeadLetterText.toJson(letter, knowsStates))
-                            .toList(),
-                    "more",
-                    hasMore));
+                    "topic", name,
+                    "records", Json.array(letters, letter -> DeadLetterText.toJson(letter, knowsStates)),
+                    "more", hasMore));
             return;
         }
         if (letters.isEmpty()) {

@@ -60,12 +60,12 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
                     "group", group,
                     "kept", backup,
                     "deleted",
-                            deletions.stream()
-                                    .map(deletion -> Json.object(
+                            Json.array(
+                                    deletions,
+                                    deletion -> Json.object(
                                             "topic", deletion.partition().topic(),
                                             "partition", deletion.partition().partition(),
-                                            "committed", deletion.fromOffset()))
-                                    .toList()));
+                                            "committed", deletion.fromOffset()))));
             return;
         }
         out().println("deleted the offsets of " + group + " in " + deletedFrom);

@@ -72,8 +72,7 @@ final class GroupList extends AdminCommand {
         var partitions = TopicMetadata.find(kafka(), name, false).partitions();
         long withoutLeader = PartitionHealth.ofMetadata(partitions).offline();
         if (withoutLeader == 0) return Optional.empty();
-        return Optional.of(new CommandException(
-                ExitCode.FAILED,
+        return Optional.of(CommandException.failed(
                 "some groups are unavailable: %d of %s of %s without a leader"
                         .formatted(withoutLeader, CountFormat.format(partitions.size(), "partition"), name),
                 "start the nodes that have their replicas; see: millrace topic describe " + name));

@@ -4,7 +4,6 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.group.RemoveMembers;
@@ -47,10 +46,8 @@ final class GroupRemoveMembers extends SingleGroupCommand {
     @Override
     public void validate() throws CommandException {
         if (instances.isEmpty() != all) {
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    "name the members to remove: INSTANCE..., or --all",
-                    "see: millrace group describe " + group);
+            throw CommandException.usage(
+                    "name the members to remove: INSTANCE..., or --all", "see: millrace group describe " + group);
         }
     }
 
@@ -58,8 +55,7 @@ final class GroupRemoveMembers extends SingleGroupCommand {
     void executeOnGroup() throws Exception {
         var description = GroupDescription.of(kafka(), group);
         if (description.isShared()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "members of a share group cannot be removed",
                     "it removes a member that has sent no heartbeat for share.session.timeout.ms");
         }

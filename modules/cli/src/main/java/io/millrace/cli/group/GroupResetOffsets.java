@@ -91,11 +91,10 @@ final class GroupResetOffsets extends SingleGroupCommand {
     public void validate() throws CommandException {
         int targets = (to == null ? 0 : 1) + (shift == null ? 0 : 1) + (file == null ? 0 : 1) + (undo ? 1 : 0);
         if (targets != 1) {
-            throw new CommandException(
-                    ExitCode.USAGE, "use one of --to PLACE, --shift N, --from-file FILE, --undo", null);
+            throw CommandException.usage("use one of --to PLACE, --shift N, --from-file FILE, --undo");
         }
         if (!selection.partitions().isEmpty() && topics.size() != 1) {
-            throw new CommandException(ExitCode.USAGE, "--partition needs exactly one --topic", null);
+            throw CommandException.usage("--partition needs exactly one --topic");
         }
         if (to != null) PlaceOption.resetTarget(to, System.currentTimeMillis());
     }
@@ -112,8 +111,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         var moves =
                 offsets.movesTo(target, selectPartitions(target, offsets.committed()), new PartitionOffsets(kafka()));
         if (moves.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "group " + group + " has no committed offsets to shift in the selected partitions",
                     shift == null ? "name a position, such as: --to earliest" : "use --to instead of --shift");
         }
@@ -129,8 +127,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         try {
             var description = GroupDescription.of(kafka(), group);
             if (!description.state().equals("Empty")) {
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "group %s is %s with %s"
                                 .formatted(
                                         group,

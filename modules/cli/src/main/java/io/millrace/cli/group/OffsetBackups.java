@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.client.ClientException;
 import io.millrace.client.group.GroupOffsets;
@@ -164,8 +163,7 @@ final class OffsetBackups {
     }
 
     private static CommandException cannotSave(String reason, @Nullable Exception cause) {
-        return new CommandException(
-                ExitCode.FAILED,
+        return CommandException.failed(
                 "nothing was changed, because the previous offsets cannot be saved: " + reason,
                 "set XDG_STATE_HOME to a writable directory",
                 cause);

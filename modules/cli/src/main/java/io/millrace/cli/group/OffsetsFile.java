@@ -3,7 +3,6 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
@@ -47,7 +46,7 @@ record OffsetsFile(GroupType type, SortedMap<TopicPartition, @Nullable OffsetAnd
             throw ErrorExplanation.ofFile(e, file);
         } catch (IllegalArgumentException | ArithmeticException e) {
             var formats = "use the output of 'group describe --json', or lines of TOPIC,PARTITION,OFFSET";
-            throw new CommandException(ExitCode.USAGE, file + ": " + ErrorExplanation.messageOf(e), formats, e);
+            throw CommandException.usage(file + ": " + ErrorExplanation.messageOf(e), formats, e);
         }
     }
 

@@ -32,7 +32,7 @@ abstract class SingleGroupCommand extends AdminCommand {
             return CommandException.notFound("group " + group + " does not exist", "see: millrace group list");
         if (!e.is(Errors.NON_EMPTY_GROUP) && !e.is(Errors.GROUP_SUBSCRIBED_TO_TOPIC)) return e;
         var hint = "stop them first; see: millrace group describe " + group;
-        return new CommandException(ExitCode.FAILED, e.failure().detail(), hint, e);
+        return CommandException.failed(e.failure().detail(), hint, e);
     }
 
     static String formatState(String state) {

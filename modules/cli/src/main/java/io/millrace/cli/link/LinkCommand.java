@@ -96,8 +96,7 @@ abstract class LinkCommand extends AdminCommand {
         try {
             return request.get();
         } catch (IllegalArgumentException e) {
-            throw new CommandException(
-                    ExitCode.USAGE, ErrorExplanation.messageOf(e), "see: millrace link create --help", e);
+            throw CommandException.usage(ErrorExplanation.messageOf(e), "see: millrace link create --help", e);
         }
     }
 }

@@ -84,12 +84,10 @@ final class LinkPromote extends NamedLinkCommand {
 
     private CommandException failure(LinkStatus link) {
         if (TopicSelection.attached(link).isEmpty())
-            return new CommandException(
-                    ExitCode.FAILED,
+            return CommandException.failed(
                     "topics were failed over during the promotion",
                     "see what may be missing: millrace link status " + name);
-        return new CommandException(
-                ExitCode.FAILED,
+        return CommandException.failed(
                 link.progress().isEmpty() ? "the promotion was rolled back" : link.progress(),
                 "the link goes on copying; to wait longer, give a higher --timeout");
     }

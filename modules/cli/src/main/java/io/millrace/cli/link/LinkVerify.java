@@ -77,10 +77,8 @@ final class LinkVerify extends NamedLinkCommand {
                 if (++differences <= MAX_SHOWN) shown.add(new Mismatch(topic, partition, detail));
             end = Math.min(end, step.endOffset());
             if (step.nextOffset() <= offset && offset < end)
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        "cannot compare %s, partition %d, beyond offset %d".formatted(topic, partition, offset),
-                        null);
+                throw CommandException.failed(
+                        "cannot compare %s, partition %d, beyond offset %d".formatted(topic, partition, offset), null);
             offset = step.nextOffset();
             polling.report(summary() + " so far");
         }
@@ -121,17 +119,11 @@ final class LinkVerify extends NamedLinkCommand {
                 .map(each -> Json.object("topic", each.topic(), "partition", each.partition(), "detail", each.detail()))
                 .toList();
         print(Json.object(
-                "partitions",
-                partitions,
-                "records",
-                records,
-                "skipped",
-                skipped,
-                "differenceCount",
-                differences,
-                "differences",
-                details,
-                "notCompared",
-                notCompared));
+                "partitions", partitions,
+                "records", records,
+                "skipped", skipped,
+                "differenceCount", differences,
+                "differences", details,
+                "notCompared", notCompared));
     }
 }

@@ -4,7 +4,6 @@ import io.millrace.certificate.InlineKeys;
 import io.millrace.cli.command.ClientSettingsFile;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.link.JaasOptions;
 import io.millrace.model.link.SourceConfig;
 import java.io.IOException;
@@ -39,7 +38,7 @@ final class SourceSettingsFile {
             if (mechanism.equalsIgnoreCase("OAUTHBEARER")) inlineTokenAuthorities(inline, directory);
             return inline;
         } catch (IllegalArgumentException | KafkaException e) {
-            throw new CommandException(ExitCode.USAGE, OPTION + ": " + ErrorExplanation.messageOf(e), null, e);
+            throw CommandException.usage(OPTION + ": " + ErrorExplanation.messageOf(e), null, e);
         }
     }
 

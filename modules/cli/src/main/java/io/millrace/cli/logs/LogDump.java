@@ -84,8 +84,7 @@ final class LogDump extends CliCommand {
             return dumpIndex(IndexEntries.readTimeIndex(path, PartitionDir.baseOffset(path)), false);
         }
         if (name.endsWith(".log") || name.endsWith(".truncated") || isQuarantineFile(path)) return dumpSegment(path);
-        throw new CommandException(
-                ExitCode.USAGE,
+        throw CommandException.usage(
                 path + " is not a log or index file",
                 "supported files end with .log, .index, .timeindex or " + QuarantinedOffsets.FILE_EXTENSION);
     }
@@ -95,8 +94,7 @@ final class LogDump extends CliCommand {
         if (partitions.isEmpty())
             throw CommandException.notFound("no partitions in " + path, "name a partition directory");
         if (partitions.size() > 1 || !partitions.getFirst().path().equals(path)) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     path + " contains " + CountFormat.format(partitions.size(), "partition"),
                     "choose one of them, such as " + partitions.getFirst().path());
         }
@@ -174,8 +172,7 @@ final class LogDump extends CliCommand {
 
     private void dumpBytes(Path file, long position, long size) {
         if (json) {
-            out().println(Json.toJson(
-                    Json.object("file", file.toString(), "position", position, "sizeBytes", size, "valid", false)));
+            print(Json.object("file", file.toString(), "position", position, "sizeBytes", size, "valid", false));
         } else {
             out().println("no batch position=%d size=%d CORRUPT".formatted(position, size));
         }
@@ -193,12 +190,12 @@ final class LogDump extends CliCommand {
     /// A batch of message format 0 or 1: only its size and last offset are printed.
     private void dumpLegacyBatch(Path segment, FileChannelRecordBatch batch) {
         if (json) {
-            out().println(Json.toJson(Json.object(
+            print(Json.object(
                     "file", segment.toString(),
                     "position", batch.position(),
                     "sizeBytes", batch.sizeInBytes(),
                     "last", batch.lastOffset(),
-                    "magic", batch.magic())));
+                    "magic", batch.magic()));
         } else {
             out().println("..%d position=%d size=%d magic=%d, an unsupported format"
                     .formatted(batch.lastOffset(), batch.position(), batch.sizeInBytes(), batch.magic()));
@@ -304,7 +301,7 @@ final class LogDump extends CliCommand {
                 "crc", "%08x".formatted(batch.checksum()),
                 "valid", valid);
         if (withRecords && valid) tree.put("records", recordTrees(batch));
-        out().println(Json.toJson(tree));
+        print(tree);
     }
 
     private static List<Map<String, @Nullable Object>> recordTrees(FileChannelRecordBatch batch) {
@@ -334,17 +331,10 @@ final class LogDump extends CliCommand {
         for (int i = 0; i < entries.count(); i++) {
             long key = entries.key(i);
             long value = entries.value(i);
-            if (json) {
-                out().println(Json.toJson(
-                        byOffset
-                                ? Json.object("offset", key, "position", value)
-                                : Json.object("timestamp", key, "offset", value)));
-            } else {
-                out().println(
-                                byOffset
-                                        ? key + " position=" + value
-                                        : TimestampFormat.formatUtc(key) + " offset=" + value);
-            }
+            if (json && byOffset) print(Json.object("offset", key, "position", value));
+            else if (json) print(Json.object("timestamp", key, "offset", value));
+            else if (byOffset) out().println(key + " position=" + value);
+            else out().println(TimestampFormat.formatUtc(key) + " offset=" + value);
         }
         return ExitCode.OK;
     }
@@ -352,11 +342,8 @@ final class LogDump extends CliCommand {
     @Override
     public CommandException explain(Exception thrown) {
         if (thrown instanceof KafkaException) {
-            return new CommandException(
-                    ExitCode.FAILED,
-                    "damaged: " + ErrorExplanation.messageOf(thrown),
-                    "see: millrace log verify PATH",
-                    thrown);
+            return CommandException.failed(
+                    "damaged: " + ErrorExplanation.messageOf(thrown), "see: millrace log verify PATH", thrown);
         }
         return thrown instanceof IOException ? ErrorExplanation.ofFile(thrown, path) : ErrorExplanation.ofLocal(thrown);
     }

@@ -74,8 +74,7 @@ final class LogVerify extends CliCommand {
 
     private static Path requireSegment(Path file) throws CommandException {
         if (file.getFileName().toString().endsWith(".log")) return file;
-        throw new CommandException(
-                ExitCode.USAGE,
+        throw CommandException.usage(
                 file + " is not a log segment",
                 "name a .log file or a directory; print other files with: millrace log dump " + file);
     }
@@ -148,11 +147,12 @@ final class LogVerify extends CliCommand {
     }
 
     private void printJson(boolean ok, List<PartitionCheck.Result> results, List<Finding> findings) {
-        out().println(Json.toJson(Json.object(
+        print(Json.object(
                 "ok", ok,
                 "partitions",
-                        results.stream()
-                                .map(result -> Json.object(
+                        Json.array(
+                                results,
+                                result -> Json.object(
                                         "partition", result.partition(),
                                         "segments", result.segments(),
                                         "batches", result.batches(),
@@ -162,15 +162,14 @@ final class LogVerify extends CliCommand {
                                         "end", result.end(),
                                         "quarantined", result.quarantined(),
                                         "errors", result.errors(),
-                                        "warnings", result.warnings()))
-                                .toList(),
+                                        "warnings", result.warnings())),
                 "findings",
-                        findings.stream()
-                                .map(finding -> Json.object(
+                        Json.array(
+                                findings,
+                                finding -> Json.object(
                                         "severity", finding.severity().name().toLowerCase(Locale.ROOT),
                                         "file", finding.file().toString(),
                                         "position", finding.position() < 0 ? null : finding.position(),
-                                        "what", finding.message()))
-                                .toList())));
+                                        "what", finding.message()))));
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.cli.logs;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -51,8 +50,8 @@ record PartitionDir(Path path, List<Path> segments, List<Path> selected) {
         try {
             return Long.parseLong(name.substring(0, Math.max(0, name.indexOf('.'))));
         } catch (NumberFormatException e) {
-            throw new CommandException(
-                    ExitCode.USAGE, name + " is not the name of a segment", "example: 00000000000000000000.log", e);
+            throw CommandException.usage(
+                    name + " is not the name of a segment", "example: 00000000000000000000.log", e);
         }
     }
 

@@ -187,15 +187,15 @@ public final class Plan extends CliCommand {
     }
 
     private void printJson(List<Figure> figures) {
-        out().println(Json.toJson(Json.object(
+        print(Json.object(
                 "figures",
-                figures.stream()
-                        .map(figure -> Json.object(
+                Json.array(
+                        figures,
+                        figure -> Json.object(
                                 "name", figure.name(),
                                 "value", figure.value(),
                                 "text", figure.text(),
-                                "reason", figure.reason()))
-                        .toList())));
+                                "reason", figure.reason()))));
     }
 
     /// Converts `1KB`.

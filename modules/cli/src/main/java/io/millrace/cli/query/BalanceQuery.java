@@ -1,7 +1,6 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.Call;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
@@ -68,6 +67,6 @@ public final class BalanceQuery {
                 failure = e;
             }
         }
-        throw new CommandException(ExitCode.FAILED, message.toString(), "see: millrace cluster quorum", failure);
+        throw CommandException.failed(message.toString(), "see: millrace cluster quorum", failure);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.offset.ResetTarget;
 import io.millrace.client.offset.TopicPosition;
 
@@ -26,6 +25,6 @@ public final class PlaceOption {
     }
 
     private static CommandException invalid(String text, String hint) {
-        return new CommandException(ExitCode.USAGE, "'" + text + "' is not a place in a topic", hint);
+        return CommandException.usage("'" + text + "' is not a place in a topic", hint);
     }
 }

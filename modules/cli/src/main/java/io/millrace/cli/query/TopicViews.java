@@ -2,7 +2,6 @@ package io.millrace.cli.query;
 
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.topic.ViewDefinition;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -17,9 +16,8 @@ public final class TopicViews {
     public static CommandException refusal(Admin admin, String name, String next, Exception refused) throws Exception {
         var view = ViewDefinition.find(ClusterAdmin.kafka(admin), name);
         return view == null
-                ? new CommandException(ExitCode.FAILED, "not possible for internal topic " + name, null, refused)
-                : new CommandException(
-                        ExitCode.FAILED,
+                ? CommandException.failed("not possible for internal topic " + name, null, refused)
+                : CommandException.failed(
                         name + " is a view: its records are in " + view.source(),
                         next.formatted(view.source()),
                         refused);

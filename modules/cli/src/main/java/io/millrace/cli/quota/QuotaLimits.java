@@ -3,7 +3,6 @@ package io.millrace.cli.quota;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.client.security.Quotas;
 import io.millrace.config.SpellingSuggestion;
 import java.util.Collection;
@@ -57,8 +56,7 @@ public final class QuotaLimits {
     }
 
     private static CommandException invalid(String problem) {
-        return new CommandException(
-                ExitCode.USAGE, problem, "for example: producer_byte_rate=1MB   (" + ACCEPTED + ")");
+        return CommandException.usage(problem, "for example: producer_byte_rate=1MB   (" + ACCEPTED + ")");
     }
 
     /// Adds the quotas that there are to a refusal of the cluster.
@@ -71,7 +69,7 @@ public final class QuotaLimits {
                 .findFirst()
                 .map(QuotaLimits::unknown)
                 .orElse(message);
-        return new CommandException(ExitCode.FAILED, problem, ACCEPTED, refusal);
+        return CommandException.failed(problem, ACCEPTED, refusal);
     }
 
     private static String unknown(String name) {

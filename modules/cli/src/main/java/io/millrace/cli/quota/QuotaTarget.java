@@ -2,7 +2,6 @@ package io.millrace.cli.quota;
 
 import io.millrace.cli.acl.AclArguments;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.UnknownNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.security.Quotas;
@@ -55,8 +54,7 @@ final class QuotaTarget {
     /// @throws CommandException when the options name nobody
     void requireName() throws CommandException {
         if (names().isEmpty())
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "the command does not say what the quota is for",
                     "add --user NAME, --client-id ID, --ip ADDRESS or --prefix PREFIX; or for all others --default-user, "
                             + "--default-client-id or --default-ip");

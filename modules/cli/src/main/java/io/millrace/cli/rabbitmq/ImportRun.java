@@ -1,7 +1,6 @@
 package io.millrace.cli.rabbitmq;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.rabbitmq.ImportPlan.PlannedQueue;
 import io.millrace.cli.rabbitmq.ImportPlan.PlannedTopic;
 import io.millrace.cli.rabbitmq.ReportLine.Result;
@@ -181,6 +180,6 @@ final class ImportRun {
     }
 
     private static CommandException refusal(String message) {
-        return new CommandException(ExitCode.FAILED, message, null);
+        return CommandException.failed(message, null);
     }
 }

@@ -106,10 +106,8 @@ final class RabbitCompare extends AdminCommand {
             consumer.assign(expectedPartitions);
             var expectedTimes = read(consumer, true, window, comparison);
             if (expectedTimes.getCount() == 0)
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        expected + " has no messages to compare",
-                        "messages count once they are older than --margin");
+                throw CommandException.failed(
+                        expected + " has no messages to compare", "messages count once they are older than --margin");
             consumer.assign(actualPartitions);
             read(
                     consumer,
@@ -203,20 +201,13 @@ final class RabbitCompare extends AdminCommand {
     private Map<String, @Nullable Object> toJson(Difference difference) {
         var example = difference.example();
         return Json.object(
-                "kind",
-                difference.kind().word(),
-                "message",
-                example.identity(),
-                "expected",
-                difference.expected(),
-                "actual",
-                difference.actual(),
-                "topic",
-                topic(example.isExpected()),
-                "partition",
-                example.partition(),
-                "offset",
-                example.offset());
+                "kind", difference.kind().word(),
+                "message", example.identity(),
+                "expected", difference.expected(),
+                "actual", difference.actual(),
+                "topic", topic(example.isExpected()),
+                "partition", example.partition(),
+                "offset", example.offset());
     }
 
     private String topic(boolean isExpected) {

@@ -73,7 +73,7 @@ final class RabbitImport extends AdminCommand {
         } catch (AccessDeniedException _) {
             throw CommandException.usage("no permission to read " + file);
         } catch (IOException | IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, "cannot import %s: %s".formatted(file, e.getMessage()), null, e);
+            throw CommandException.usage("cannot import %s: %s".formatted(file, e.getMessage()), null, e);
         }
     }
 

@@ -326,8 +326,7 @@ public final class Consume extends CliCommand {
             throw CommandException.usage("--group and --partition cannot be mixed: the group assigns");
         if (until != null) throw CommandException.usage("--group and --until cannot be mixed");
         if (begin instanceof TopicPosition.At || begin instanceof TopicPosition.Last) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "with --group, --from takes only earliest, latest or a time: it continues from committed offsets",
                     "move the offsets with: millrace group reset-offsets " + group + " --topic " + topic
                             + " --to PLACE --execute");
@@ -341,13 +340,11 @@ public final class Consume extends CliCommand {
         if (!partitions.isEmpty() || until != null)
             throw CommandException.usage("--share-group cannot be mixed with --partition or --until");
         if (isolation != null)
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "the isolation level of a share group is a setting",
                     "change it with: millrace config set share.isolation.level=read_committed --group " + name);
         if (from != null)
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "where a share group begins is a setting",
                     "before its first member joins, type: millrace config set share.auto.offset.reset=earliest --group "
                             + name + "; later: millrace group reset-offsets " + name + " --to PLACE --execute");

@@ -3,7 +3,6 @@ package io.millrace.cli.records;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
@@ -75,8 +74,7 @@ public final class DelayOptions {
         }
         var setting = config == null ? null : config.get(TopicSettings.DELIVERY_DELAY.name());
         if (setting != null && "on".equals(setting.value())) return;
-        throw new CommandException(
-                ExitCode.FAILED,
+        throw CommandException.failed(
                 "topic " + topic + " does not delay records",
                 "millrace topic alter " + topic + " --config " + TopicSettings.DELIVERY_DELAY.name() + "=on");
     }

@@ -1,7 +1,6 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.config.SpellingSuggestion;
 import java.util.List;
 import java.util.Locale;
@@ -29,8 +28,7 @@ sealed interface Format {
             case "hex" -> new Plain(Codec.HEX);
             case "base64" -> new Plain(Codec.BASE64);
             default ->
-                throw new CommandException(
-                        ExitCode.USAGE,
+                throw CommandException.usage(
                         "unknown format '" + text + "'",
                         SpellingSuggestion.suggestWord(text, NAMES)
                                 .map(near -> "did you mean: " + near)

@@ -3,7 +3,6 @@ package io.millrace.cli.records;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InputLines;
 import io.millrace.model.UserText;
 import java.io.ByteArrayInputStream;
@@ -59,7 +58,7 @@ final class JsonRecordSource implements RecordSource {
     }
 
     private CommandException invalid(String reason, Exception cause) {
-        return new CommandException(ExitCode.USAGE, "line " + lines.number() + ": " + reason, null, cause);
+        return CommandException.usage("line " + lines.number() + ": " + reason, null, cause);
     }
 
     /// Gives the parser one line at a time, so that it never waits for the line after a record.

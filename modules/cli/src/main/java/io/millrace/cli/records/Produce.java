@@ -247,7 +247,7 @@ public final class Produce extends CliCommand {
     private synchronized void finish(RecordSender sender, Duration timeout) {
         if (!sender.finish(timeout)) return;
         boolean printsJson = json && !verbose;
-        if (printsJson) out().println(Json.toJson(sender.summaryAsJson(topic)));
+        if (printsJson) print(sender.summaryAsJson(topic));
         out().flush();
         if (printsJson && sender.failed() == 0) return;
         if (!quiet || sender.failed() > 0) note(sender.summary(topic));
@@ -291,11 +291,11 @@ public final class Produce extends CliCommand {
     private void printSent(RecordSender.Sent record) {
         if (!verbose) return;
         if (json) {
-            out().println(Json.toJson(Json.object(
+            print(Json.object(
                     "topic", topic,
                     "partition", record.partition(),
                     "offset", record.offset(),
-                    "timestamp", record.timestampMs())));
+                    "timestamp", record.timestampMs()));
         } else {
             out().println("%s partition %d offset %d".formatted(topic, record.partition(), record.offset()));
         }

@@ -3,7 +3,6 @@ package io.millrace.cli.records;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InputLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +66,7 @@ interface RecordSource {
         try {
             return parser.apply(input);
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, origin + ": " + ErrorExplanation.messageOf(e), null, e);
+            throw CommandException.usage(origin + ": " + ErrorExplanation.messageOf(e), null, e);
         }
     }
 }

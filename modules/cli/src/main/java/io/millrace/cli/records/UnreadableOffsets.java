@@ -2,7 +2,6 @@ package io.millrace.cli.records;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
@@ -48,7 +47,7 @@ record UnreadableOffsets(TopicPartition partition, long first, long end, boolean
                 ? "continue after that with: millrace consume" + arguments + "--from " + end
                 : "continue after that with: millrace group reset-offsets %s --topic%s--to %d --execute"
                         .formatted(group, arguments, end);
-        return new CommandException(ExitCode.FAILED, message, hint, thrown);
+        return CommandException.failed(message, hint, thrown);
     }
 
     /// The reason. Records that only the client cannot read may have been sent like that; its exception says more.

@@ -3,7 +3,6 @@ package io.millrace.cli.schema;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
 import io.millrace.model.UserText;
 import java.io.IOException;
@@ -78,8 +77,7 @@ public final class NewSchema {
         if (name.endsWith(".avsc")) return "AVRO";
         if (name.endsWith(".proto")) return "PROTOBUF";
         if (name.endsWith(".json")) return "JSON";
-        throw new CommandException(
-                ExitCode.USAGE, "the type of " + file + " is not known", "add --type avro, protobuf or json");
+        throw CommandException.usage("the type of " + file + " is not known", "add --type avro, protobuf or json");
     }
 
     /// The subject may contain colons, the version is after the last one.
@@ -91,8 +89,7 @@ public final class NewSchema {
                     "name", reference.substring(0, equals),
                     "subject", reference.substring(equals + 1, colon),
                     "version", Integer.valueOf(reference.substring(colon + 1)));
-        throw new CommandException(
-                ExitCode.USAGE,
+        throw CommandException.usage(
                 "--reference: '" + reference + "' is not NAME=SUBJECT:VERSION",
                 "for example: --reference acme.Customer=customers-value:1");
     }

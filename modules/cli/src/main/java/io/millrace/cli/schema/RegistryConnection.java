@@ -114,8 +114,7 @@ public final class RegistryConnection implements AutoCloseable {
     /// That one must get neither the login nor the request.
     private void checkCluster(URI url, String expected) throws CommandException, IOException, InterruptedException {
         if (login != null && !hidesLogin(url))
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     url + " is not encrypted: the network could read the password",
                     "to send it nevertheless: --registry " + url);
         var response = exchange(url, "GET", "/v1/metadata/id", null, null);
@@ -126,8 +125,7 @@ public final class RegistryConnection implements AutoCloseable {
                 && scope.get("clusters") instanceof Map<?, ?> clusters
                 && expected.equals(clusters.get("kafka-cluster"));
         if (!isExpected)
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "the schema registry at " + url + " belongs to another cluster",
                     "name the right one: --registry http://HOST:PORT");
     }
@@ -165,7 +163,7 @@ public final class RegistryConnection implements AutoCloseable {
             var parsed = body.length == 0 ? null : Json.parse(body);
             tree = parsed == null ? Map.of() : parsed;
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.FAILED, "the response is no JSON, status " + status, null, e);
+            throw CommandException.failed("the response is no JSON, status " + status, null, e);
         }
         if (status < 300) return tree;
         var message = tree instanceof Map<?, ?> error ? error.get("message") : null;

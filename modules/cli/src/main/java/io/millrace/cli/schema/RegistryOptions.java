@@ -51,8 +51,7 @@ public final class RegistryOptions {
         } catch (IllegalArgumentException _) {
             // refused below
         }
-        throw new CommandException(
-                ExitCode.USAGE, "'" + url + "' is not a URL", "for example: --registry http://127.0.0.1:9644");
+        throw CommandException.usage("'" + url + "' is not a URL", "for example: --registry http://127.0.0.1:9644");
     }
 
     /// The HTTP ports of all nodes. A port on all interfaces has the host of the Kafka port.

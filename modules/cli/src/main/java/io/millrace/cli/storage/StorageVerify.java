@@ -124,19 +124,12 @@ final class StorageVerify extends AdminCommand {
 
     private void printJson() {
         print(Json.object(
-                "objects",
-                objects,
-                "bytes",
-                bytes,
-                "missing",
-                count(Kind.MISSING),
-                "corrupt",
-                count(Kind.CORRUPT),
-                "orphaned",
-                count(Kind.ORPHANED),
-                "orphanedBytes",
-                orphanedBytes,
-                "findings",
-                new StorageDocuments(FieldNames.CAMEL_CASE).findings(shown)));
+                "objects", objects,
+                "bytes", bytes,
+                "missing", count(Kind.MISSING),
+                "corrupt", count(Kind.CORRUPT),
+                "orphaned", count(Kind.ORPHANED),
+                "orphanedBytes", orphanedBytes,
+                "findings", new StorageDocuments(FieldNames.CAMEL_CASE).findings(shown)));
     }
 }

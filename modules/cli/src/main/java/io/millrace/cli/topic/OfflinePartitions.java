@@ -82,12 +82,9 @@ final class OfflinePartitions {
         partitions.keySet().retainAll(recovered);
         var objects = new ArrayList<Object>();
         partitions.forEach((partition, state) -> objects.add(Json.object(
-                "topic",
-                partition.topic(),
-                "partition",
-                partition.partition(),
-                "leader",
-                state.leaderId() < 0 ? null : state.leaderId())));
+                "topic", partition.topic(),
+                "partition", partition.partition(),
+                "leader", state.leaderId() < 0 ? null : state.leaderId())));
         command.print(Json.object("partitions", objects));
     }
 }

@@ -76,10 +76,8 @@ final class TopicAlter extends AdminCommand {
     @Override
     public void validate() throws CommandException {
         if (partitions == null && replicas == null && settings.isEmpty() && unset.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    "nothing to change",
-                    "use --partitions N, --replicas N, --config KEY=VALUE or --unset KEY");
+            throw CommandException.usage(
+                    "nothing to change", "use --partitions N, --replicas N, --config KEY=VALUE or --unset KEY");
         }
         if (replicas != null && replicas < 1) throw CommandException.usage("--replicas must be at least 1");
         if (wait && replicas == null) throw CommandException.usage("--wait needs --replicas N");
@@ -91,8 +89,7 @@ final class TopicAlter extends AdminCommand {
         int before = topic.partitions().size();
         // with --replicas, this may complete an interrupted change
         if (partitions != null && (partitions < before || (partitions == before && replicas == null))) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "topic " + name + " already has " + CountFormat.format(before, "partition")
                             + "; the number of partitions can only grow",
                     null);
@@ -100,7 +97,7 @@ final class TopicAlter extends AdminCommand {
         var config = new LinkedHashMap<String, @Nullable String>(settings);
         for (var setting : unset)
             if (config.put(setting, null) != null)
-                throw new CommandException(ExitCode.FAILED, setting + " is both set and unset", null);
+                throw CommandException.failed(setting + " is both set and unset", null);
         if (!dryRun.run(this, TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config))))
             return ExitCode.OK;
         if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of()));
@@ -122,8 +119,7 @@ final class TopicAlter extends AdminCommand {
             if (moves.isEmpty() && hasReplicas()) return;
             var progress = summary(moves);
             if (System.nanoTime() - deadlineNs > 0)
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "the replicas of " + name + " are not complete yet: " + progress,
                         "the copying goes on; see: millrace topic describe " + name);
             if (!progress.equals(reported)) note("waiting: " + progress);

@@ -101,8 +101,7 @@ final class TopicCancelDelayed extends AdminCommand {
         try (var connection = registry.connect(context(), admin())) {
             return SchemaEncoder.load(connection, subject).encode(keyBytes());
         } catch (IllegalArgumentException e) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "--key does not match %s: %s".formatted(subject, e.getMessage()),
                     "KEY is JSON, so a text needs quotes: --key '\"order-7\"'",
                     e);

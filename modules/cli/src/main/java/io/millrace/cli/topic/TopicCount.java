@@ -48,10 +48,8 @@ final class TopicCount extends AdminCommand {
     }
 
     private CommandException notCounted(String cause) {
-        return new CommandException(
-                ExitCode.FAILED,
-                "%s, so %s cannot be counted now".formatted(cause, name),
-                "see: millrace cluster describe");
+        return CommandException.failed(
+                "%s, so %s cannot be counted now".formatted(cause, name), "see: millrace cluster describe");
     }
 
     private void printJson(MessageCounter counter) {

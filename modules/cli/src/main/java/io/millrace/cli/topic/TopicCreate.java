@@ -77,8 +77,7 @@ final class TopicCreate extends AdminCommand {
         } catch (ClientException e) {
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             if (!ifNotExists) {
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "topic " + name + " exists already",
                         "see it with: millrace topic describe " + name + "   (or add --if-not-exists)",
                         e);

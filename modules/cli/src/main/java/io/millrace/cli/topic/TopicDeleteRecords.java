@@ -115,8 +115,7 @@ final class TopicDeleteRecords extends AdminCommand {
         if (position instanceof TopicPosition.At(long offset)) {
             for (var end : lookup.find(chosen, OffsetLookup.LATEST).entrySet()) {
                 if (end.getValue() >= offset) continue;
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "partition %d of %s ends at offset %d, before %d"
                                 .formatted(end.getKey().partition(), name, end.getValue(), offset),
                         "select partitions with --partition, or use --before latest to delete all records");
@@ -139,8 +138,7 @@ final class TopicDeleteRecords extends AdminCommand {
 
     /// A topic that is only compacted keeps the last record of every key, so brokers refuse DeleteRecords for it.
     private CommandException compactOnlyError(ClientException refused) {
-        return new CommandException(
-                ExitCode.FAILED,
+        return CommandException.failed(
                 "the records of %s cannot be deleted: its cleanup.policy is compact, without delete".formatted(name),
                 "produce a tombstone for each key to delete (--format json, \"value\":null), or allow deletion with:"
                         + " millrace config set cleanup.policy=compact,delete --topic " + name,

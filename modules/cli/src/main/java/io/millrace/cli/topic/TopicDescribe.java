@@ -177,35 +177,32 @@ final class TopicDescribe extends AdminCommand {
                 "internal", topic.isInternal(),
                 "sizeBytes", totalBytes(rows),
                 "partitions",
-                        rows.stream()
-                                .map(row -> Json.object(
+                        Json.array(
+                                rows,
+                                row -> Json.object(
                                         "partition", row.partition(),
                                         "leader", row.leader(),
                                         "replicas", row.replicas(),
                                         "inSync", row.inSync(),
                                         "earliest", row.earliest(),
                                         "latest", row.latest(),
-                                        "sizeBytes", row.sizeBytes()))
-                                .toList(),
+                                        "sizeBytes", row.sizeBytes())),
                 "moves",
-                        moves.stream()
-                                .map(move -> Json.object(
+                        Json.array(
+                                moves,
+                                move -> Json.object(
                                         "partition", move.partition().partition(),
                                         "adding", move.adding(),
                                         "removing", move.removing(),
-                                        "copiedPercent", move.copiedPercent()))
-                                .toList(),
-                "heldBy",
-                        held.stream()
-                                .map(group -> Json.object("group", group.group(), "records", group.count()))
-                                .toList(),
+                                        "copiedPercent", move.copiedPercent())),
+                "heldBy", Json.array(held, group -> Json.object("group", group.group(), "records", group.count())),
                 "configs",
-                        configs.stream()
-                                .map(entry -> Json.object(
+                        Json.array(
+                                configs,
+                                entry -> Json.object(
                                         "name", entry.name(),
                                         "value", entry.value(),
-                                        "source", entry.source()))
-                                .toList()));
+                                        "source", entry.source()))));
     }
 
     private static long totalBytes(List<Row> rows) {

@@ -100,10 +100,8 @@ final class TopicRecoverPartition extends AdminCommand {
     @Override
     public int execute() throws Exception {
         if (hasAskedCutOffNode(admin()))
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "a node that is cut off cannot tell which partitions have a leader",
-                    SickNodes.CUT_OFF_ADVICE);
+            throw CommandException.failed(
+                    "a node that is cut off cannot tell which partitions have a leader", SickNodes.CUT_OFF_ADVICE);
         return isAll ? new OfflinePartitions(this, admin()).recover(dryRun, confirmation) : recoverOne();
     }
 
@@ -128,8 +126,7 @@ final class TopicRecoverPartition extends AdminCommand {
             confirmation.require(context(), confirmation(id, replicas));
             plan.runChecked(kafka());
         } else {
-            if (!sizes.isComplete())
-                throw new CommandException(ExitCode.FAILED, "a node does not report its replicas", "try again");
+            if (!sizes.isComplete()) throw CommandException.failed("a node does not report its replicas", "try again");
             electLargest(id, state, replicas);
         }
         int leader = awaitLeader();
@@ -196,8 +193,7 @@ final class TopicRecoverPartition extends AdminCommand {
                     || !replica.isUp()
                     || replica.node().state() == NodeState.UP) continue;
             if (replicas.stream().noneMatch(other -> other.node().state() == NodeState.UP)) continue;
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "node %d has the largest replica of %s, but is %s, so that another node would be elected"
                             .formatted(largest, id, replica.node().state().format()),
                     "change that first: see bin/millrace node list");
@@ -263,12 +259,12 @@ final class TopicRecoverPartition extends AdminCommand {
                 "leader",
                 leader < 0 ? null : leader,
                 "replicas",
-                replicas.stream()
-                        .map(replica -> Json.object(
+                Json.array(
+                        replicas,
+                        replica -> Json.object(
                                 "node", replica.node().id(),
                                 "state", replica.node().state().format(),
                                 "complete", replica.isComplete(),
-                                "sizeBytes", replica.sizeBytes()))
-                        .toList()));
+                                "sizeBytes", replica.sizeBytes()))));
     }
 }

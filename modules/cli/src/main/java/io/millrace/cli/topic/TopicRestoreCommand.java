@@ -117,15 +117,10 @@ final class TopicRestoreCommand extends AdminCommand {
             partitions.add(Json.object(
                     "partition", partitions.size(), "startOffset", offsets.first(), "endOffset", offsets.end()));
         print(Json.object(
-                "topic",
-                name,
-                "backupMs",
-                restored.backupWallMs(),
-                "bytes",
-                restored.copiedBytes(),
-                "partitions",
-                partitions,
-                "warnings",
-                restored.warnings()));
+                "topic", name,
+                "backupMs", restored.backupWallMs(),
+                "bytes", restored.copiedBytes(),
+                "partitions", partitions,
+                "warnings", restored.warnings()));
     }
 }

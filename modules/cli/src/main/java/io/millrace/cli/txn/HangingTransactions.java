@@ -1,7 +1,6 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TransactionQueries;
 import java.util.Collection;
@@ -80,8 +79,7 @@ final class HangingTransactions {
         for (var topic : TopicQueries.describeExisting(admin, List.of(STATE_TOPIC))) {
             for (var partition : topic.partitions()) {
                 if (TopicQueries.hasLeader(partition)) continue;
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         "partition %d of %s has no leader, so its transactions cannot be checked"
                                 .formatted(partition.partition(), STATE_TOPIC),
                         "start the nodes with its replicas first; see: millrace topic describe " + STATE_TOPIC);

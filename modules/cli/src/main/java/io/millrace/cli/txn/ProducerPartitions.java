@@ -1,7 +1,6 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +31,7 @@ record ProducerPartitions(List<TopicPartition> withLeader, Optional<String> note
         if (withoutLeader.isEmpty()) return new ProducerPartitions(withLeader, Optional.empty());
         var problem = describeMissingLeaders(topic.name(), withoutLeader);
         if (!withLeader.isEmpty()) return new ProducerPartitions(withLeader, Optional.of("left out: " + problem));
-        throw new CommandException(
-                ExitCode.FAILED,
+        throw CommandException.failed(
                 problem + ", and only a leader knows its producers",
                 "start the nodes with the replicas first; see: millrace topic describe " + topic.name());
     }

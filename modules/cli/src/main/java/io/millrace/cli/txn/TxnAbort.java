@@ -51,9 +51,7 @@ final class TxnAbort extends AdminCommand {
         confirmation.require(context(), "Abort %s?".formatted(CountFormat.format(hanging.size(), "transaction")));
         for (var transaction : hanging)
             await(admin().abortTransaction(abortSpec(transaction)).all());
-        if (json)
-            print(Json.object(
-                    "aborted", hanging.stream().map(OpenTransaction::toJson).toList()));
+        if (json) print(Json.object("aborted", Json.array(hanging, OpenTransaction::toJson)));
         else out().println("aborted " + CountFormat.format(hanging.size(), "transaction"));
         return ExitCode.OK;
     }

@@ -38,8 +38,7 @@ final class TxnHanging extends AdminCommand {
         var hanging = HangingTransactions.find(admin(), HangingTransactions.partitionsWithLeader(topics()));
         int exit = hanging.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         if (json) {
-            print(Json.object(
-                    "hanging", hanging.stream().map(OpenTransaction::toJson).toList()));
+            print(Json.object("hanging", Json.array(hanging, OpenTransaction::toJson)));
             return exit;
         }
         if (hanging.isEmpty()) {

@@ -3,7 +3,6 @@ package io.millrace.cli.user;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InputLines;
 import io.millrace.client.security.Users;
 import io.millrace.model.UserText;
@@ -43,10 +42,8 @@ final class NewPassword {
         } else password = readInput(context.in());
         var weakness = Users.weaknessOf(password);
         if (weakness.isPresent())
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    weakness.get(),
-                    "in a script: echo \"$PASSWORD\" | millrace user ..., or --password-file FILE");
+            throw CommandException.usage(
+                    weakness.get(), "in a script: echo \"$PASSWORD\" | millrace user ..., or --password-file FILE");
         return password;
     }
 

@@ -55,12 +55,9 @@ final class UserList extends AdminCommand {
         for (var name : users.mechanisms().keySet()) {
             var prefixes = tenants.getOrDefault(name, List.of());
             documents.add(Json.object(
-                    "user",
-                    name,
-                    "mechanisms",
-                    users.mechanismNames(name),
-                    "prefixes",
-                    prefixes.stream().map(Prefix::toJson).toList()));
+                    "user", name,
+                    "mechanisms", users.mechanismNames(name),
+                    "prefixes", Json.array(prefixes, Prefix::toJson)));
             var mechanisms = String.join(", ", users.mechanismNames(name));
             if (tenants.isEmpty()) table.addRow(name, mechanisms);
             else if (prefixes.isEmpty()) table.addRow(name, mechanisms, "", "");

@@ -64,8 +64,7 @@ final class ViewCreate extends AdminCommand {
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             boolean isSame = wanted.equals(ViewDefinition.find(kafka(), name));
             if (!ifNotExists || !isSame)
-                throw new CommandException(
-                        ExitCode.FAILED,
+                throw CommandException.failed(
                         name + " exists already" + (ifNotExists ? ", and is not this view" : ""),
                         "see it with: millrace topic describe " + name,
                         e);

@@ -20,12 +20,12 @@ final class ViewList extends AdminCommand {
         if (json) {
             print(Json.object(
                     "views",
-                    views.entrySet().stream()
-                            .map(view -> Json.object(
+                    Json.array(
+                            views.entrySet(),
+                            view -> Json.object(
                                     "name", view.getKey(),
                                     "from", view.getValue().source(),
-                                    "where", view.getValue().filter()))
-                            .toList()));
+                                    "where", view.getValue().filter()))));
         } else if (views.isEmpty()) {
             note("no views yet; see: millrace topic view create --help");
         } else {

@@ -100,9 +100,9 @@ public final class LocalCluster implements Brokers {
     public Promise<LinkReport.Replicas> replicasOf(List<Uuid> ids) {
         var query = new LinkQuery.OfReplicas(image().index(), ids);
         var asked = ids.isEmpty() ? List.<Integer>of() : nodes();
-        return Promise.allOf(asked.stream()
-                        .map(node -> ask(node, query, LinkReport.Replicas.class).result())
-                        .toList())
+        return Promise.allOf(
+                        asked,
+                        node -> ask(node, query, LinkReport.Replicas.class).result())
                 .map(replies -> {
                     var all = new ArrayList<ReplicaReport>();
                     for (var reply : replies)

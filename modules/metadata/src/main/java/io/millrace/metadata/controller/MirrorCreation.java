@@ -74,14 +74,10 @@ final class MirrorCreation {
         for (var created : create(image, requested, command.defaults(), records)) {
             var source =
                     created.topic() == null ? null : missing.get(created.topic().id());
-            if (source != null)
-                records.add(new MirrorSet(
-                        source.id(),
-                        new Mirror(
-                                link.id(),
-                                source.origin(),
-                                source.origin().isDelayLog() ? MirrorState.COPYING : state,
-                                "")));
+            if (source != null) {
+                var mirrorState = source.origin().isDelayLog() ? MirrorState.COPYING : state;
+                records.add(new MirrorSet(source.id(), new Mirror(link.id(), source.origin(), mirrorState, "")));
+            }
             results.add(created);
         }
         results.removeIf(result -> result.code() == Errors.NONE);

@@ -44,9 +44,7 @@ public final class DeliveryCountsHandler
     public Promise<DescribeShareGroupOffsetsResponseData> handle(
             RequestContext context, DescribeShareGroupOffsetsRequestData request) {
         if (!DeliveryCountsField.isRequested(request)) return offsets.handle(context, request);
-        return Promise.allOf(request.groups().stream()
-                        .map(group -> describe(context, group))
-                        .toList())
+        return Promise.allOf(request.groups(), group -> describe(context, group))
                 .map(groups -> new DescribeShareGroupOffsetsResponseData().setGroups(groups));
     }
 
@@ -59,9 +57,9 @@ public final class DeliveryCountsHandler
         var wanted = new LinkedHashMap<SharePartition, DescribeShareGroupOffsetsResponsePartition>();
         for (var topic : request.topics()) group.topics().add(prepare(context, request.groupId(), topic, wanted));
         return states.summaries(context.shard(), wanted.keySet())
-                .flatMap(stored -> Promise.allOf(wanted.entrySet().stream()
-                        .map(entry -> count(context, entry.getKey(), stored.get(entry.getKey()), entry.getValue()))
-                        .toList()))
+                .flatMap(stored -> Promise.allOf(
+                        wanted.entrySet(),
+                        entry -> count(context, entry.getKey(), stored.get(entry.getKey()), entry.getValue())))
                 .map(_ -> group);
     }
 

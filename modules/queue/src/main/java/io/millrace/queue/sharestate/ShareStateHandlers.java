@@ -10,7 +10,6 @@ import io.millrace.model.Promise;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
-import java.util.function.Function;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -39,19 +38,15 @@ public final class ShareStateHandlers {
 
     public Promise<InitializeShareGroupStateResponseData> initialize(
             RequestContext context, InitializeShareGroupStateRequestData request) {
-        return forEach(
-                        withGroup(request.groupId(), request.topics()),
-                        topic -> forEach(
-                                        topic.partitions(),
-                                        partition -> initialize(
-                                                context,
-                                                new SharePartition(
-                                                        request.groupId(), topic.topicId(), partition.partition()),
-                                                partition))
-                                .map(all -> new InitializeShareGroupStateResponseData.InitializeStateResult()
-                                        .setTopicId(topic.topicId())
-                                        .setPartitions(all)))
-                .map(all -> new InitializeShareGroupStateResponseData().setResults(all));
+        var results = Promise.allOf(withGroup(request.groupId(), request.topics()), topic -> {
+            var result = new InitializeShareGroupStateResponseData.InitializeStateResult().setTopicId(topic.topicId());
+            var partitions = Promise.allOf(topic.partitions(), partition -> {
+                var id = new SharePartition(request.groupId(), topic.topicId(), partition.partition());
+                return initialize(context, id, partition);
+            });
+            return partitions.map(result::setPartitions);
+        });
+        return results.map(new InitializeShareGroupStateResponseData()::setResults);
     }
 
     private Promise<InitializeShareGroupStateResponseData.PartitionResult> initialize(
@@ -73,19 +68,15 @@ public final class ShareStateHandlers {
 
     public Promise<ReadShareGroupStateResponseData> read(
             RequestContext context, ReadShareGroupStateRequestData request) {
-        return forEach(
-                        withGroup(request.groupId(), request.topics()),
-                        topic -> forEach(
-                                        topic.partitions(),
-                                        partition -> read(
-                                                context,
-                                                new SharePartition(
-                                                        request.groupId(), topic.topicId(), partition.partition()),
-                                                partition))
-                                .map(all -> new ReadShareGroupStateResponseData.ReadStateResult()
-                                        .setTopicId(topic.topicId())
-                                        .setPartitions(all)))
-                .map(all -> new ReadShareGroupStateResponseData().setResults(all));
+        var results = Promise.allOf(withGroup(request.groupId(), request.topics()), topic -> {
+            var result = new ReadShareGroupStateResponseData.ReadStateResult().setTopicId(topic.topicId());
+            var partitions = Promise.allOf(topic.partitions(), partition -> {
+                var id = new SharePartition(request.groupId(), topic.topicId(), partition.partition());
+                return read(context, id, partition);
+            });
+            return partitions.map(result::setPartitions);
+        });
+        return results.map(new ReadShareGroupStateResponseData()::setResults);
     }
 
     private Promise<ReadShareGroupStateResponseData.PartitionResult> read(
@@ -108,19 +99,15 @@ public final class ShareStateHandlers {
 
     public Promise<WriteShareGroupStateResponseData> write(
             RequestContext context, WriteShareGroupStateRequestData request) {
-        return forEach(
-                        withGroup(request.groupId(), request.topics()),
-                        topic -> forEach(
-                                        topic.partitions(),
-                                        partition -> write(
-                                                context,
-                                                new SharePartition(
-                                                        request.groupId(), topic.topicId(), partition.partition()),
-                                                partition))
-                                .map(all -> new WriteShareGroupStateResponseData.WriteStateResult()
-                                        .setTopicId(topic.topicId())
-                                        .setPartitions(all)))
-                .map(all -> new WriteShareGroupStateResponseData().setResults(all));
+        var results = Promise.allOf(withGroup(request.groupId(), request.topics()), topic -> {
+            var result = new WriteShareGroupStateResponseData.WriteStateResult().setTopicId(topic.topicId());
+            var partitions = Promise.allOf(topic.partitions(), partition -> {
+                var id = new SharePartition(request.groupId(), topic.topicId(), partition.partition());
+                return write(context, id, partition);
+            });
+            return partitions.map(result::setPartitions);
+        });
+        return results.map(new WriteShareGroupStateResponseData()::setResults);
     }
 
     private Promise<WriteShareGroupStateResponseData.PartitionResult> write(
@@ -150,18 +137,15 @@ public final class ShareStateHandlers {
 
     public Promise<DeleteShareGroupStateResponseData> delete(
             RequestContext context, DeleteShareGroupStateRequestData request) {
-        return forEach(
-                        withGroup(request.groupId(), request.topics()),
-                        topic -> forEach(
-                                        topic.partitions(),
-                                        partition -> delete(
-                                                context,
-                                                new SharePartition(
-                                                        request.groupId(), topic.topicId(), partition.partition())))
-                                .map(all -> new DeleteShareGroupStateResponseData.DeleteStateResult()
-                                        .setTopicId(topic.topicId())
-                                        .setPartitions(all)))
-                .map(all -> new DeleteShareGroupStateResponseData().setResults(all));
+        var results = Promise.allOf(withGroup(request.groupId(), request.topics()), topic -> {
+            var result = new DeleteShareGroupStateResponseData.DeleteStateResult().setTopicId(topic.topicId());
+            var partitions = Promise.allOf(topic.partitions(), partition -> {
+                var id = new SharePartition(request.groupId(), topic.topicId(), partition.partition());
+                return delete(context, id);
+            });
+            return partitions.map(result::setPartitions);
+        });
+        return results.map(new DeleteShareGroupStateResponseData()::setResults);
     }
 
     private Promise<DeleteShareGroupStateResponseData.PartitionResult> delete(
@@ -179,18 +163,16 @@ public final class ShareStateHandlers {
 
     public Promise<ReadShareGroupStateSummaryResponseData> readSummary(
             RequestContext context, ReadShareGroupStateSummaryRequestData request) {
-        return forEach(
-                        withGroup(request.groupId(), request.topics()),
-                        topic -> forEach(
-                                        topic.partitions(),
-                                        partition -> readSummary(
-                                                context,
-                                                new SharePartition(
-                                                        request.groupId(), topic.topicId(), partition.partition())))
-                                .map(all -> new ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult()
-                                        .setTopicId(topic.topicId())
-                                        .setPartitions(all)))
-                .map(all -> new ReadShareGroupStateSummaryResponseData().setResults(all));
+        var results = Promise.allOf(withGroup(request.groupId(), request.topics()), topic -> {
+            var result =
+                    new ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult().setTopicId(topic.topicId());
+            var partitions = Promise.allOf(topic.partitions(), partition -> {
+                var id = new SharePartition(request.groupId(), topic.topicId(), partition.partition());
+                return readSummary(context, id);
+            });
+            return partitions.map(result::setPartitions);
+        });
+        return results.map(new ReadShareGroupStateSummaryResponseData()::setResults);
     }
 
     private Promise<ReadShareGroupStateSummaryResponseData.PartitionResult> readSummary(
@@ -215,10 +197,6 @@ public final class ShareStateHandlers {
 
     private static <T> List<T> withGroup(String group, List<T> topics) {
         return group.isEmpty() ? List.of() : topics;
-    }
-
-    private static <T, R> Promise<List<R>> forEach(List<T> items, Function<T, Promise<R>> work) {
-        return Promise.allOf(items.stream().map(work).toList());
     }
 
     /// A missing topic is not the coordinator's own, so this error is not mapped.

@@ -176,9 +176,7 @@ public final class ClusterFlush {
                 byLeader.computeIfAbsent(state.leader(), _ -> new ArrayList<>())
                         .add(new StorageQuery.Upload.Target(id, partition.targetOffset));
         });
-        return Promise.allOf(byLeader.entrySet().stream()
-                        .map(entry -> ask(entry.getKey(), entry.getValue()))
-                        .toList())
+        return Promise.allOf(byLeader.entrySet(), entry -> ask(entry.getKey(), entry.getValue()))
                 .flatMap(_ -> {
                     if (pending.values().stream().anyMatch(partition -> partition.problem.isEmpty()))
                         hopefulNs = access.nowNs();

@@ -98,9 +98,7 @@ final class CutCollection {
 
     private <T> Promise<List<T>> askAll(CutRequest request, Function<FieldReader, T> reader) {
         var bytes = CutCodec.encode(request);
-        return Promise.allOf(List.copyOf(nodes).stream()
-                        .map(node -> ask(node, bytes))
-                        .toList())
+        return Promise.allOf(List.copyOf(nodes), node -> ask(node, bytes))
                 .map(answers -> answers.stream()
                         .flatMap(Optional::stream)
                         .map(FieldReader::new)
