@@ -170,13 +170,9 @@ public final class ApiTable {
         logCheck = new LeaderLogCheck(shards);
         pushHandler = new PushHandler(shards, shardContext.metrics());
         var keyOrder = context.shares().keyOrderCheck(context.delayedQueries());
+        var securityChanges = new SecuritySettingChanges(configs, context.settingsCheck());
         var alterConfigsHandlers = new AlterConfigsHandlers(
-                quorum,
-                new SecuritySettingChanges(configs, context.settingsCheck()),
-                keyOrder,
-                configs,
-                context.loggerLevels(),
-                context.nodeId());
+                quorum, securityChanges, keyOrder, configs, context.loggerLevels(), context.nodeId());
         var barrier = context.metadataBarrier();
         var lastAdministrator = new LastAdministratorCheck(rules, configs);
         var aclHandlers = new AclHandlers(rules != null, lastAdministrator, quorum, barrier, context.newIds());
@@ -194,13 +190,10 @@ public final class ApiTable {
 
         register(ApiKeys.PRODUCE, 3, 13, new ProduceHandler(shards, transactions.coordinatorClient()));
         register(ApiKeys.FETCH, 4, 18, fetchHandler);
-        var listOffsets = new DelayedRecordsHandler<>(
-                new ListOffsetsHandler(
-                        lookup,
-                        FileTaskRunner.of(shardContext),
-                        shardContext.codecs().reader()),
-                ListOffsetsResponseData::new,
-                context.delayedQueries());
+        var logOffsets = new ListOffsetsHandler(
+                lookup, FileTaskRunner.of(shardContext), shardContext.codecs().reader());
+        var listOffsets =
+                new DelayedRecordsHandler<>(logOffsets, ListOffsetsResponseData::new, context.delayedQueries());
         register(ApiKeys.LIST_OFFSETS, 1, 11, listOffsets);
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
@@ -236,10 +229,8 @@ public final class ApiTable {
         var describeConfigs = new DescribeConfigsHandler(configs, context.loggerLevels(), context.nodeId());
         register(ApiKeys.DESCRIBE_CONFIGS, 1, 4, describeConfigs);
         register(ApiKeys.ALTER_CONFIGS, 0, 2, alterConfigsHandlers::alterConfigs);
-        var describeLogDirs = new SequentialHandler<>(
-                new DescribeLogDirsHandler(shards, context.logDirs()),
-                loops,
-                DescribeLogDirsHandler::isAboutPartitions);
+        var logDirs = new DescribeLogDirsHandler(shards, context.logDirs());
+        var describeLogDirs = new SequentialHandler<>(logDirs, loops, DescribeLogDirsHandler::isAboutPartitions);
         register(ApiKeys.DESCRIBE_LOG_DIRS, 1, 5, describeLogDirs);
         register(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, new AlterReplicaLogDirsHandler(shards));
         register(ApiKeys.SASL_AUTHENTICATE, 0, 2, SaslHandlers::authenticate);
@@ -295,11 +286,9 @@ public final class ApiTable {
         var shareGroupDescribe =
                 new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups, context.busyWorkers()));
         register(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, shareGroupDescribe);
-        var describeShareGroupOffsets = new ShareGroupLevelCheck<>(new DeliveryCountsHandler(
-                new TopicUseHandler(
-                        new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()), configs),
-                shareRequests,
-                shareStore));
+        var shareOffsets = new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds());
+        var describeShareGroupOffsets = new ShareGroupLevelCheck<>(
+                new DeliveryCountsHandler(new TopicUseHandler(shareOffsets, configs), shareRequests, shareStore));
         register(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, describeShareGroupOffsets);
         var alterShareGroupOffsets = new ShareGroupLevelCheck<>(new DeadLetterTopicHandler(
                 new AlterShareGroupOffsetsHandler(context.busyWorkers(), shareStore), context.deadLetterTopics()));

@@ -7,6 +7,7 @@ import io.millrace.request.RequestContext;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -50,13 +51,9 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
     }
 
     private ApiVersionsResponseData response(RequestContext context, ApiVersionsRequestData request) {
-        if (context.version() >= FIRST_VERSION_WITH_SOFTWARE
-                && !(SOFTWARE_PATTERN.matcher(request.clientSoftwareName()).matches()
-                        && SOFTWARE_PATTERN
-                                .matcher(request.clientSoftwareVersion())
-                                .matches())) {
+        var software = Stream.of(request.clientSoftwareName(), request.clientSoftwareVersion());
+        if (context.version() >= FIRST_VERSION_WITH_SOFTWARE && !software.allMatch(SOFTWARE_PATTERN.asMatchPredicate()))
             return errorResponse(context, Errors.INVALID_REQUEST);
-        }
         if (context.version() >= FIRST_VERSION_WITH_NODE) {
             boolean hasNode = request.nodeId() != NO_NODE;
             if (hasNode != (request.clusterId() != null)) return errorResponse(context, Errors.INVALID_REQUEST);

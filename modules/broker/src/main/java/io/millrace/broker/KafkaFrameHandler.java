@@ -240,7 +240,7 @@ public final class KafkaFrameHandler implements FrameHandler {
         return found;
     }
 
-    private static OutboundFrame encode(Request request, ApiMessage body) {
+    static OutboundFrame encode(Request request, ApiMessage body) {
         var frame = new OutboundFrameBuilder();
         ResponseWriter.write(request, body, frame);
         return frame.build();

@@ -19,14 +19,12 @@ import io.millrace.request.login.PasswordChecks;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
-import io.millrace.wire.ResponseWriter;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The requests on a listener with SASL: SaslHandshake (versions 0 and 1) and SaslAuthenticate (versions 0 to 2).
@@ -130,12 +128,15 @@ public final class SaslFrameHandler implements FrameHandler {
             return switch (body) {
                 case SaslHandshakeRequestData handshake -> {
                     var response = login.start(handshake.mechanism(), request.version() == 0);
-                    yield respond(connection, login, encode(request, response), response.errorCode());
+                    yield respond(connection, login, KafkaFrameHandler.encode(request, response), response.errorCode());
                 }
                 case SaslAuthenticateRequestData message ->
                     login.respond(message.authBytes(), clock.monotonicNs())
-                            .flatMap(response ->
-                                    respond(connection, login, encode(request, response), response.errorCode()));
+                            .flatMap(response -> respond(
+                                    connection,
+                                    login,
+                                    KafkaFrameHandler.encode(request, response),
+                                    response.errorCode()));
                 default -> throw new IllegalStateException("not a login request: " + request.api());
             };
         } finally {
@@ -150,13 +151,10 @@ public final class SaslFrameHandler implements FrameHandler {
         frame.release();
         return login.respond(message, clock.monotonicNs()).flatMap(response -> {
             boolean hasFailed = response.errorCode() != Errors.NONE.code();
-            return respond(
-                    connection,
-                    login,
-                    hasFailed || login.hasEndedWithoutMessage()
-                            ? OutboundFrame.NONE
-                            : bareMessage(response.authBytes()),
-                    response.errorCode());
+            var reply = hasFailed || login.hasEndedWithoutMessage()
+                    ? OutboundFrame.NONE
+                    : bareMessage(response.authBytes());
+            return respond(connection, login, reply, response.errorCode());
         });
     }
 
@@ -165,12 +163,6 @@ public final class SaslFrameHandler implements FrameHandler {
                 .putInt(content.length)
                 .put(content)
                 .flip());
-    }
-
-    private static OutboundFrame encode(Request request, ApiMessage response) {
-        var frame = new OutboundFrameBuilder();
-        ResponseWriter.write(request, response, frame);
-        return frame.build();
     }
 
     private Promise<OutboundFrame> respond(

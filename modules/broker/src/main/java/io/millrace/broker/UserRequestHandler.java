@@ -29,12 +29,9 @@ public final class UserRequestHandler implements PeerHandler {
         var request = UserRequest.decode(body);
         var client =
                 new InProcessConnection.Client(new InetSocketAddress(request.address(), 0), "", request.listener());
-        var connection = InProcessConnection.ofUser(
-                requests,
-                caller.connection().loop(),
-                client,
-                new KafkaPrincipal(request.principalType(), request.principalName()),
-                request.groups());
+        var principal = new KafkaPrincipal(request.principalType(), request.principalName());
+        var connection =
+                InProcessConnection.ofUser(requests, caller.connection().loop(), client, principal, request.groups());
         var promise = new Promise<ByteBuffer>();
         var _ = connection.send(request.frame()).handle((response, failure) -> {
             promise.complete(failure == null ? response(true, response) : response(false, text(failure)));

@@ -63,12 +63,11 @@ final class PemReader {
         try {
             return BouncyCastleLoader.operations().toPkcs8(block.text(), password);
         } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    isEncrypted
-                            ? "has a private key that ssl.key.password does not decrypt"
-                            : "has a private key that cannot be read (%s); convert it to PKCS #8: openssl pkey -in FILE"
-                                    .formatted(block.label()),
-                    e);
+            var message = isEncrypted
+                    ? "has a private key that ssl.key.password does not decrypt"
+                    : "has a private key that cannot be read (%s); convert it to PKCS #8: openssl pkey -in FILE"
+                            .formatted(block.label());
+            throw new IllegalArgumentException(message, e);
         }
     }
 

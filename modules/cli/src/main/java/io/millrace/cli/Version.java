@@ -108,11 +108,9 @@ final class Version extends CliCommand {
 
     private String format(@Nullable ClusterInfo info, @Nullable CommandException failure) {
         if (info == null) return failure == null ? "unknown" : String.valueOf(failure.getMessage());
-        var text = new StringBuilder("%s at %s, %s"
-                .formatted(
-                        info.clusterId(),
-                        connectionOptions.bootstrapAddresses(context()),
-                        CountFormat.format(info.nodes(), "node")));
+        var addresses = connectionOptions.bootstrapAddresses(context());
+        var text = new StringBuilder(
+                "%s at %s, %s".formatted(info.clusterId(), addresses, CountFormat.format(info.nodes(), "node")));
         info.features().forEach((name, level) -> text.append(String.format(Locale.ROOT, ", %s %d", name, level)));
         return text.toString();
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -157,25 +158,17 @@ public final class CoordinatorRequests {
                                         .setName(topic.getKey())
                                         .setPartitionIndexes(List.copyOf(topic.getValue())))
                                 .toList());
-        var response = send(
-                kafka,
-                Call.of(new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable)),
-                CoordinatorRequests::codeOf);
+        var request = new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable);
+        var response = send(kafka, Call.of(request), CoordinatorRequests::codeOf);
         var code = codeOf(response);
         if (code != Errors.NONE) throw refusal(code, Optional.empty());
         var committed = new TreeMap<String, Map<Integer, Committed>>();
         for (var topic : response.groups().getFirst().topics()) {
             for (var partition : topic.partitions()) {
                 if (partition.committedOffset() < 0) continue;
-                var metadata = partition.metadata();
-                committed
-                        .computeIfAbsent(topic.name(), _ -> new TreeMap<>())
-                        .put(
-                                partition.partitionIndex(),
-                                new Committed(
-                                        partition.committedOffset(),
-                                        metadata == null ? "" : metadata,
-                                        partition.committedLeaderEpoch()));
+                var metadata = Objects.requireNonNullElse(partition.metadata(), "");
+                var offset = new Committed(partition.committedOffset(), metadata, partition.committedLeaderEpoch());
+                committed.computeIfAbsent(topic.name(), _ -> new TreeMap<>()).put(partition.partitionIndex(), offset);
             }
         }
         return committed;

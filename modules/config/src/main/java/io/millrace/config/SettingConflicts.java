@@ -58,12 +58,9 @@ final class SettingConflicts {
             ConfigValues values,
             GroupSettingRanges.Heartbeats times) {
         if (times.areConsistent(Map.of(), values)) return;
-        addProblem(
-                problems,
-                settings,
-                times.session().name(),
-                "is %d, and must be greater than %s, which is %d"
-                        .formatted(values.get(times.session()), times.interval().name(), values.get(times.interval())));
+        var message = "is %d, and must be greater than %s, which is %d"
+                .formatted(values.get(times.session()), times.interval().name(), values.get(times.interval()));
+        addProblem(problems, settings, times.session().name(), message);
     }
 
     private static void addRangeProblem(

@@ -151,10 +151,8 @@ public final class StartupConfigReader {
         } catch (IllegalArgumentException e) {
             var message = String.valueOf(e.getMessage());
             var prefix = key.name() + ": ";
-            problems.add(new StartupConfig.Problem(
-                    setting.source(),
-                    key.name(),
-                    message.startsWith(prefix) ? message.substring(prefix.length()) : message));
+            var reason = message.startsWith(prefix) ? message.substring(prefix.length()) : message;
+            problems.add(new StartupConfig.Problem(setting.source(), key.name(), reason));
             settings.remove(key.name());
         }
     }

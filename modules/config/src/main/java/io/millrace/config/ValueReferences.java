@@ -106,13 +106,7 @@ final class ValueReferences {
 
     /// The settings that define a provider.
     private static String define(String name) {
-        return "%s=%s and %s.%s.class=%s%s"
-                .formatted(
-                        PROVIDERS,
-                        name,
-                        PROVIDERS,
-                        name,
-                        KAFKA_PACKAGE,
-                        USUAL_CLASSES.getOrDefault(name, "EnvVarConfigProvider"));
+        var className = USUAL_CLASSES.getOrDefault(name, "EnvVarConfigProvider");
+        return "%s=%s and %s.%s.class=%s%s".formatted(PROVIDERS, name, PROVIDERS, name, KAFKA_PACKAGE, className);
     }
 }

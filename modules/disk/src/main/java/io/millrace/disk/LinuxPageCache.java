@@ -46,10 +46,8 @@ final class LinuxPageCache {
         this.library = library;
         this.advise = library.function(
                 "posix_fadvise", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
-        this.systemCall = library.function(
-                "syscall",
-                FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT),
-                Linker.Option.firstVariadicArg(1));
+        var signature = FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT);
+        this.systemCall = library.function("syscall", signature, Linker.Option.firstVariadicArg(1));
         this.pageBytes = library.pageBytes();
     }
 

@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import io.millrace.http.HttpResource.Response;
+import io.millrace.model.Digests;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -93,17 +92,14 @@ final class ConsoleFiles {
         try (var in = ConsoleFiles.class.getResourceAsStream("console/" + name)) {
             if (in == null) throw new FileNotFoundException("the web console has no file " + name);
             var bytes = in.readAllBytes();
-            var hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-            return new Content(
-                    new String(bytes, UTF_8),
-                    '"'
-                            + Base64.getUrlEncoder()
-                                    .withoutPadding()
-                                    .encodeToString(hash)
-                                    .substring(0, 16)
-                            + '"');
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            var hash = Digests.sha256().digest(bytes);
+            var etag = '"'
+                    + Base64.getUrlEncoder()
+                            .withoutPadding()
+                            .encodeToString(hash)
+                            .substring(0, 16)
+                    + '"';
+            return new Content(new String(bytes, UTF_8), etag);
         }
     }
 }

@@ -46,10 +46,8 @@ record OtlpEncoder(long startNs, long nowNs) {
 
     private Metric.Builder metric(MetricSnapshot snapshot) {
         var name = snapshot.getMetadata().getPrometheusName();
-        var metric = Metric.newBuilder()
-                .setName(name)
-                .setDescription(
-                        Objects.requireNonNullElse(snapshot.getMetadata().getHelp(), ""));
+        var help = Objects.requireNonNullElse(snapshot.getMetadata().getHelp(), "");
+        var metric = Metric.newBuilder().setName(name).setDescription(help);
         var cumulative = AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE;
         switch (snapshot) {
             case CounterSnapshot counter -> {

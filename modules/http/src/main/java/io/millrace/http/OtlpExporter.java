@@ -115,11 +115,10 @@ public final class OtlpExporter implements AutoCloseable {
     /// Returns why the export has failed.
     private Optional<String> export(HttpClient client) throws InterruptedException {
         try {
-            var response = client.sendAsync(
-                    request.copy()
-                            .POST(HttpRequest.BodyPublishers.ofByteArray(body()))
-                            .build(),
-                    HttpResponse.BodyHandlers.discarding());
+            var post = request.copy()
+                    .POST(HttpRequest.BodyPublishers.ofByteArray(body()))
+                    .build();
+            var response = client.sendAsync(post, HttpResponse.BodyHandlers.discarding());
             try {
                 int status =
                         response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).statusCode();

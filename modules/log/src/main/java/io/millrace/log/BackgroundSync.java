@@ -46,12 +46,8 @@ final class BackgroundSync {
             var all = new LinkedHashSet<>(files);
             all.addAll(later.files);
             var latest = later.derivedState != null ? later : this;
-            return new Request(
-                    Math.max(end, later.end),
-                    latest.derivedState,
-                    latest.rolls,
-                    all,
-                    Math.max(activeBaseOffset, later.activeBaseOffset));
+            long baseOffset = Math.max(activeBaseOffset, later.activeBaseOffset);
+            return new Request(Math.max(end, later.end), latest.derivedState, latest.rolls, all, baseOffset);
         }
     }
 

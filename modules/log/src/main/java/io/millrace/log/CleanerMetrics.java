@@ -20,28 +20,25 @@ record CleanerMetrics(Metrics.Timing runTime, Metrics.Counter readBytes, Metrics
             LongSupplier uncleanable,
             LongSupplier dirtyPercent,
             LongSupplier secondsSinceLastRun) {
-        var logDir = dir.toString();
+        String[] labels = {"dir", dir.toString()};
         metrics.gauge(
                 "millrace_log_cleaner_uncleanable_partitions",
                 "Damaged partitions that are not compacted any more",
                 uncleanable,
-                "dir",
-                logDir);
+                labels);
         metrics.gauge(
                 "millrace_log_cleaner_max_dirty_percent",
                 "Largest share of a log that waits for compaction",
                 dirtyPercent,
-                "dir",
-                logDir);
+                labels);
         metrics.gauge(
                 "millrace_log_cleaner_time_since_last_run_seconds",
                 "Time since the last compaction ended, or since the start",
                 secondsSinceLastRun,
-                "dir",
-                logDir);
+                labels);
         return new CleanerMetrics(
-                metrics.timing("millrace_log_cleaner_run_seconds", "Time a compaction takes", "dir", logDir),
-                metrics.counter("millrace_log_cleaner_read_bytes_total", "Bytes compaction read", "dir", logDir),
-                metrics.counter("millrace_log_cleaner_freed_bytes_total", "Bytes compaction freed", "dir", logDir));
+                metrics.timing("millrace_log_cleaner_run_seconds", "Time a compaction takes", labels),
+                metrics.counter("millrace_log_cleaner_read_bytes_total", "Bytes compaction read", labels),
+                metrics.counter("millrace_log_cleaner_freed_bytes_total", "Bytes compaction freed", labels));
     }
 }

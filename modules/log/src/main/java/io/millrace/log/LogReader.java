@@ -295,14 +295,8 @@ public final class LogReader {
         var search = segments.search(segment, tail.unwrittenBytes());
         segment.unevictedBytes()
                 .onLookup(search.view().limitBytes(), partitionDir.clock().monotonicNs());
-        return new ColdLookup(
-                segment,
-                lookupRequest,
-                search,
-                file == null ? null : file.pin(),
-                position,
-                generation,
-                partitionDir.logDir());
+        var pinned = file == null ? null : file.pin();
+        return new ColdLookup(segment, lookupRequest, search, pinned, position, generation, partitionDir.logDir());
     }
 
     private @Nullable PinnedFile openFileOf(Segment segment) {

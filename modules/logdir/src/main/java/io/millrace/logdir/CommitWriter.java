@@ -263,13 +263,8 @@ final class CommitWriter implements CommitScheduler.Committer {
         var log = batch.log();
         for (var extent : batch.extents()) {
             log.onCopiedToWal(extent, wal.nextFrame());
-            wal.addData(
-                    log.walKey(),
-                    extent.file().sourceOf(extent.fromBytes(), extent.bytes()),
-                    extent.baseOffset(),
-                    extent.fromBytes(),
-                    extent.bytes(),
-                    extent.end());
+            var source = extent.file().sourceOf(extent.fromBytes(), extent.bytes());
+            wal.addData(log.walKey(), source, extent.baseOffset(), extent.fromBytes(), extent.bytes(), extent.end());
             log.onWalEntry(wal.nextFrame());
         }
         reclaimer.add(log);

@@ -15,11 +15,6 @@ public enum Durability {
         this.setting = setting;
     }
 
-    /// The value in the topic configuration.
-    public String setting() {
-        return setting;
-    }
-
     /// @throws IllegalArgumentException when the setting has no such value
     public static Durability of(String setting) {
         for (var durability : values()) {

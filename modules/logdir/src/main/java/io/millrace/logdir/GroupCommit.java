@@ -240,13 +240,6 @@ public final class GroupCommit {
         }
     }
 
-    /// Bytes in the write-ahead log that recovery may still need.
-    long walBytes() {
-        try (WalLock.Held _ = lock.acquire()) {
-            return wal.sizeBytes();
-        }
-    }
-
     /// Call this after all logs are closed and the checkpoints are on the disk.
     ///
     /// @param areSegmentsDurable whether all acknowledged records are on the disk in their segments; otherwise the

@@ -22,30 +22,24 @@ public record LogDirMetrics(
         Metrics.Counter truncatedBytes) {
 
     public static LogDirMetrics of(Metrics metrics, Path dir) {
-        var logDir = dir.toString();
+        String[] labels = {"dir", dir.toString()};
         return new LogDirMetrics(
                 metrics.timing(
                         "millrace_log_commit_seconds",
                         "Duration of a group commit. Appends that arrive meanwhile join the next one",
-                        "dir",
-                        logDir),
+                        labels),
                 metrics.counter(
                         "millrace_log_loop_commits_total",
                         "Group commits that an event loop has started, without the commit thread",
-                        "dir",
-                        logDir),
+                        labels),
                 metrics.timing(
-                        "millrace_log_sync_seconds",
-                        "Duration of a background sync of a partition's files",
-                        "dir",
-                        logDir),
-                metrics.counter("millrace_log_segments_rolled_total", "Segments rolled", "dir", logDir),
-                metrics.counter("millrace_log_dropped_bytes_total", "Bytes of deleted segments", "dir", logDir),
+                        "millrace_log_sync_seconds", "Duration of a background sync of a partition's files", labels),
+                metrics.counter("millrace_log_segments_rolled_total", "Segments rolled", labels),
+                metrics.counter("millrace_log_dropped_bytes_total", "Bytes of deleted segments", labels),
                 metrics.counter(
                         "millrace_log_quarantined_offsets_total",
                         "Offsets of acknowledged records that are corrupt or missing on the disk",
-                        "dir",
-                        logDir),
-                metrics.counter("millrace_log_cut_bytes_total", "Bytes truncated by recovery", "dir", logDir));
+                        labels),
+                metrics.counter("millrace_log_cut_bytes_total", "Bytes truncated by recovery", labels));
     }
 }

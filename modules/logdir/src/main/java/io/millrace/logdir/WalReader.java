@@ -44,13 +44,11 @@ public final class WalReader {
 
     /// Finds the frames with this salt in the write-ahead log of the log directory `dir`.
     static WalReader find(Disk disk, Path dir, Uuid salt) throws IOException {
-        return find(
-                disk,
-                disk.list(dir).stream()
-                        .filter(name -> name.startsWith(WriteAheadLog.FILE_PREFIX))
-                        .map(dir::resolve)
-                        .toList(),
-                salt);
+        var files = disk.list(dir).stream()
+                .filter(name -> name.startsWith(WriteAheadLog.FILE_PREFIX))
+                .map(dir::resolve)
+                .toList();
+        return find(disk, files, salt);
     }
 
     /// Finds the frames with this salt in `paths`.

@@ -43,10 +43,6 @@ final class ConnectionQuotas {
         decrement(address);
     }
 
-    int total() {
-        return total.get();
-    }
-
     private void decrement(InetAddress address) {
         byAddress.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
     }

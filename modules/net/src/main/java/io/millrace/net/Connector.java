@@ -88,11 +88,8 @@ final class Connector extends SelectionHandler implements ConnectionOwner, Outbo
         if (localAddress.equals(remoteAddress)) throw new ConnectException("the socket was connected to itself");
         if (deadline != null) deadline.cancel();
         key.interestOps(SelectionKey.OP_READ);
-        connection = driver.open(
-                new Transport.Plain(socket),
-                key,
-                this,
-                new SocketConnection.ConnectionInfo(SocketConnection.nextId(), remoteAddress, localAddress));
+        var info = new SocketConnection.ConnectionInfo(SocketConnection.nextId(), remoteAddress, localAddress);
+        connection = driver.open(new Transport.Plain(socket), key, this, info);
         driver.countDialAttempt(name, "opened");
         try {
             handler.onOpened();

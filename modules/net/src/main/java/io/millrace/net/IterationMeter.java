@@ -43,12 +43,8 @@ final class IterationMeter {
 
     private void measure(long durationNs, long nowNs, LongestActivity activity, ThreadTimes times) {
         long cpuNs = Math.min(times.cpuNs(), durationNs);
-        var iteration = new MeasuredIteration(
-                durationNs,
-                cpuNs,
-                Math.min(times.collectedMs(), TimeUnit.NANOSECONDS.toMillis(durationNs)),
-                activity.name(),
-                activity.durationNs());
+        long collectedMs = Math.min(times.collectedMs(), TimeUnit.NANOSECONDS.toMillis(durationNs));
+        var iteration = new MeasuredIteration(durationNs, cpuNs, collectedMs, activity.name(), activity.durationNs());
         longest.set(iteration, nowNs);
         if (durationNs >= MIN_LOGGED_NS && nowNs - createdNs > WARM_UP_NS) log(iteration, nowNs);
     }

@@ -54,13 +54,9 @@ record SharedNetState(
     /// For clients half of the cores, so that many new connections at once do not slow down the event loops. Idle
     /// threads end.
     private static Executor startTlsThreads(String name, int count) {
+        var factory = Thread.ofPlatform().name(name, 0).daemon().factory();
         var threads = new ThreadPoolExecutor(
-                count,
-                count,
-                THREAD_IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().name(name, 0).daemon().factory());
+                count, count, THREAD_IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

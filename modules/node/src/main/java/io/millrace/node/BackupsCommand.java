@@ -34,10 +34,8 @@ public final class BackupsCommand {
     }
 
     private static void run(List<String> arguments) throws StartupException, InterruptedException {
-        var settings = StartOptions.parse(
-                        arguments.stream().filter(word -> !word.equals(JSON)).toList())
-                .settings()
-                .values();
+        var options = arguments.stream().filter(word -> !word.equals(JSON)).toList();
+        var settings = StartOptions.parse(options).settings().values();
         if (ObjectStoreSettings.url(settings).isEmpty()) throw StartupException.usage("--object-store needs a URL");
         var clock = new SystemClock();
         try (var source = BackupSource.open(settings, clock, Thread::sleep)) {

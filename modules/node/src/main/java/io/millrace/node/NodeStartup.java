@@ -347,11 +347,8 @@ final class NodeStartup {
             LocalParts local, Membership member, ClusterPeers peers, DeferredSchemas schemas) {
         var reader = new KafkaRecordReader(new DecompressionLimit(
                 local.config().maxDecompressedBytes(), member.configs(), member.quorum()::image));
-        var codecs = new BatchCodecs(
-                reader,
-                new KafkaBatchCompressor(reader),
-                new KafkaBatchFilter(reader),
-                new RecordScannerPool(KafkaBatchDecompressor::new));
+        var scanners = new RecordScannerPool(KafkaBatchDecompressor::new);
+        var codecs = new BatchCodecs(reader, new KafkaBatchCompressor(reader), new KafkaBatchFilter(reader), scanners);
         return new ShardContext(
                 local.config().nodeId(),
                 member.incarnation(),

@@ -276,10 +276,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
                 .map(item -> item.substring(OPEN.length() + 3))
                 .filter(text -> !isLoopback(text)) // clients on other machines cannot use it
                 .findFirst();
-        reader.addFlag(
-                LISTEN,
-                ServerSettings.ADVERTISED_LISTENERS.name(),
-                address.map(text -> WITH_LOGIN + "://" + text).orElse(""));
+        var advertised = address.map(text -> WITH_LOGIN + "://" + text).orElse("");
+        reader.addFlag(LISTEN, ServerSettings.ADVERTISED_LISTENERS.name(), advertised);
     }
 
     private static boolean isLoopback(String address) {

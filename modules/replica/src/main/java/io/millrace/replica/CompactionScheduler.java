@@ -84,11 +84,9 @@ public final class CompactionScheduler {
     private void compactDirtiest(List<Optional<Candidate>> found, Set<PartitionId> tried) {
         var dirtiest = found.stream().flatMap(Optional::stream).reduce(CompactionScheduler::dirtier);
         if (tried.isEmpty()) {
-            directory
-                    .cleaner()
-                    .setMaxDirtyRatio(
-                            dirtiest.map(candidate -> candidate.backlog().ratio())
-                                    .orElse(0.0));
+            double dirtyRatio =
+                    dirtiest.map(candidate -> candidate.backlog().ratio()).orElse(0.0);
+            directory.cleaner().setMaxDirtyRatio(dirtyRatio);
         }
         if (dirtiest.isEmpty() || !dirtiest.get().backlog().isDue()) {
             scheduleNext();

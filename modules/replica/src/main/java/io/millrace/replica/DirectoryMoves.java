@@ -142,12 +142,8 @@ public final class DirectoryMoves {
     }
 
     private void openCopy(Move move, LogConfig config) {
-        var request = new LogRequest(
-                new PartitionName(move.topic, move.id.index()),
-                move.id.topicId(),
-                config,
-                LogRequest.EarlierRecords.UNNEEDED,
-                loop);
+        var name = new PartitionName(move.topic, move.id.index());
+        var request = new LogRequest(name, move.id.topicId(), config, LogRequest.EarlierRecords.UNNEEDED, loop);
         move.isOnFileThread = true;
         context.logDirectories().copies().open(request, move.target, opened -> {
             move.isOnFileThread = false;

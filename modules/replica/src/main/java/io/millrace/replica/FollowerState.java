@@ -149,13 +149,9 @@ final class FollowerState {
     ///
     /// @param maxBytes the most bytes to be sent, unless the next batch is larger
     FetchPosition fetchPosition(int maxBytes) {
+        int fetchBytes = Math.max(maxBytes, incompleteBatchBytes);
         return new FetchPosition(
-                id(),
-                log.endOffset(),
-                log.checkpointedStartOffset(),
-                epoch(),
-                lastEpoch(),
-                Math.max(maxBytes, incompleteBatchBytes));
+                id(), log.endOffset(), log.checkpointedStartOffset(), epoch(), lastEpoch(), fetchBytes);
     }
 
     /// The log start offset as synced to disk.
@@ -194,10 +190,8 @@ final class FollowerState {
         long previousEnd = log.endOffset();
         var failure = append(fetched.records(), fetched.age());
         if (failure != null) return failure;
-        backlog.onFetched(
-                leaderHighWatermark,
-                log.endOffset() - previousEnd,
-                fetched.records().remaining());
+        int fetchedBytes = fetched.records().remaining();
+        backlog.onFetched(leaderHighWatermark, log.endOffset() - previousEnd, fetchedBytes);
         boolean hasMore =
                 log.endOffset() < leaderHighWatermark || fetched.records().remaining() >= maxBytes;
         return new Action.Continue(hasMore);

@@ -108,11 +108,8 @@ final class PartitionAppender implements PartitionExtension.Host {
             return refused(refusal, release);
         }
         if (TopicNameRules.isInternal(partition.topic())) {
-            return refused(
-                    new Refused(
-                            Errors.INVALID_TOPIC_EXCEPTION,
-                            "clients may not write to internal topic " + partition.topic()),
-                    release);
+            var reason = "clients may not write to internal topic " + partition.topic();
+            return refused(new Refused(Errors.INVALID_TOPIC_EXCEPTION, reason), release);
         }
         var mode = partition.writeMode();
         if (mode instanceof WriteMode.Followed
@@ -307,12 +304,8 @@ final class PartitionAppender implements PartitionExtension.Host {
         var offsets = appendToLog(batch, release);
         if (offsets.isEmpty() || (needsMarker && !appendMarker())) return Promise.completed(Partition.offlineRefusal());
         long timeMs = batch.isLogAppendTime() ? batch.maxTimestampMs() : -1;
-        return partition
-                .commitProgress()
-                .whenDurable(
-                        new Appended(offsets.get(), timeMs, partition.logStartOffset()),
-                        options.acks(),
-                        options.timeoutMs());
+        var appended = new Appended(offsets.get(), timeMs, partition.logStartOffset());
+        return partition.commitProgress().whenDurable(appended, options.acks(), options.timeoutMs());
     }
 
     /// False if the partition went offline.
@@ -327,12 +320,8 @@ final class PartitionAppender implements PartitionExtension.Host {
         long timeMs = batch.isLogAppendTime() ? original.appendTimeMs() : -1;
         long originalTimeMs = OneTimeProducers.isOneTime(batch.producerId()) ? original.appendTimeMs() : -1;
         release.run();
-        return partition
-                .commitProgress()
-                .whenDurable(
-                        new Appended(original.offsets(), timeMs, partition.logStartOffset(), originalTimeMs),
-                        options.acks(),
-                        options.timeoutMs());
+        var appended = new Appended(original.offsets(), timeMs, partition.logStartOffset(), originalTimeMs);
+        return partition.commitProgress().whenDurable(appended, options.acks(), options.timeoutMs());
     }
 
     /// The same when the offsets of the original are forgotten. Clients take this error for a success.
@@ -368,11 +357,9 @@ final class PartitionAppender implements PartitionExtension.Host {
 
     /// Refuses a batch that cannot be the first of its producer in this log.
     Promise<AppendResult> refuseFirstSequence(RecordBatch batch, Runnable release) {
-        return refuseSequence(
-                Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "the first batch of producer %d here has sequence %d"
-                        .formatted(batch.producerId(), batch.baseSequence()),
-                release);
+        var reason = "the first batch of producer %d here has sequence %d"
+                .formatted(batch.producerId(), batch.baseSequence());
+        return refuseSequence(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, reason, release);
     }
 
     /// A sequence error is fatal for a producer. So it is returned only by a leader that has every committed

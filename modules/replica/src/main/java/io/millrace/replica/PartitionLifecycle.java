@@ -212,12 +212,9 @@ final class PartitionLifecycle {
         boolean isWaking = slot.dormant() != null;
         if (!isWaking) openingCount++;
         var leadership = leadership(topic, slot);
+        var earlier = Objects.requireNonNullElse(slot.earlierRecords, leadership.earlierRecords());
         var request = new LogRequest(
-                slot.name(),
-                slot.id.topicId(),
-                config(topic, slot).log(),
-                Objects.requireNonNullElse(slot.earlierRecords, leadership.earlierRecords()),
-                loop);
+                slot.name(), slot.id.topicId(), config(topic, slot).log(), earlier, loop);
         var placement = new LogDirectories.Placement(
                 leadership.state().hasLeader(),
                 image.get().level().includes(ClusterLevel.LOG_DIRECTORIES),

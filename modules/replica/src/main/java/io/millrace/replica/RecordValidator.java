@@ -73,13 +73,9 @@ final class RecordValidator implements RecordScanner.Visitor {
     private Unacceptable invalidRecords() {
         var code = hasInvalidTimestamp ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD;
         var first = recordErrors.getFirst();
-        var reason = "%s records of the batch are invalid; record %d: %s"
-                .formatted(
-                        recordErrors.size() == MAX_RECORD_ERRORS
-                                ? "at least " + MAX_RECORD_ERRORS
-                                : recordErrors.size(),
-                        first.index(),
-                        first.reason());
+        var count = recordErrors.size() == MAX_RECORD_ERRORS ? "at least " + MAX_RECORD_ERRORS : recordErrors.size();
+        var reason =
+                "%s records of the batch are invalid; record %d: %s".formatted(count, first.index(), first.reason());
         return new Unacceptable(code, reason, List.copyOf(recordErrors));
     }
 

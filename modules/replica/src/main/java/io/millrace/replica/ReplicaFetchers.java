@@ -109,13 +109,8 @@ final class ReplicaFetchers {
 
     private long throttleDelayNs(FollowerState follower, int bytes) {
         var now = image.get();
-        return throttle.get()
-                .delayNs(
-                        follower,
-                        bytes,
-                        context.clock().monotonicNs(),
-                        now,
-                        context.serverValues().apply(now));
+        var settings = context.serverValues().apply(now);
+        return throttle.get().delayNs(follower, bytes, context.clock().monotonicNs(), now, settings);
     }
 
     /// The connections to one leader node.
@@ -140,13 +135,8 @@ final class ReplicaFetchers {
                     STEADY,
                     () -> peers.pushesRecords() ? List.of() : takeCaughtUp(),
                     this::onSteadyFetched);
-            joining = new ReplicaFetcher(
-                    node,
-                    loop,
-                    peers.leaderEndpoint(node, loop, "new replicas"),
-                    JOINING,
-                    List::of,
-                    this::onJoiningFetched);
+            var endpoint = peers.leaderEndpoint(node, loop, "new replicas");
+            joining = new ReplicaFetcher(node, loop, endpoint, JOINING, List::of, this::onJoiningFetched);
             behind = new ReplicaFetcher(
                     node, loop, peers.leaderEndpoint(node, loop, "replicas"), BEHIND, List::of, this::onBehindFetched);
             all = List.of(joining, behind, steady);

@@ -235,13 +235,9 @@ final class ReplicaRole {
     @Nullable
     IsrChange proposeIsrChange(ClusterImage image, ReplicaLagLimits limits) {
         if (leaderState == null) return null;
+        long startOffset = log.checkpointedStartOffset();
         return leaderState.proposeIsrChange(
-                image,
-                log.checkpointedStartOffset(),
-                partition.highWatermark(),
-                log.writtenEnd(),
-                replication.runningNs(),
-                limits);
+                image, startOffset, partition.highWatermark(), log.writtenEnd(), replication.runningNs(), limits);
     }
 
     /// Whether the controller may still apply a requested ISR change.

@@ -339,13 +339,10 @@ public final class Shard {
         } else if (slot.partition() != null) {
             slot.partition().role().updateLeadership(PartitionLeadership.of(context, image, topic, index));
         } else if (slot.dormant() != null) {
+            var leadership = PartitionLeadership.of(context, image, topic, index);
             lifecycle
                     .dormancy()
-                    .update(
-                            slot,
-                            slot.dormant(),
-                            PartitionLeadership.of(context, image, topic, index),
-                            slot.dormant().config());
+                    .update(slot, slot.dormant(), leadership, slot.dormant().config());
         }
     }
 

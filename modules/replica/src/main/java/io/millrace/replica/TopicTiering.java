@@ -29,14 +29,10 @@ public record TopicTiering(
     private static final long AS_LOCAL_RETENTION = -1;
 
     static TopicTiering from(ConfigValues values, LogConfig log) {
-        long localMs = orElse(
-                values.get(TopicSettings.LOCAL_RETENTION_MS),
-                AS_RETENTION,
-                log.deletesOldSegments() ? log.retentionMs() : -1);
-        long localBytes = orElse(
-                values.get(TopicSettings.LOCAL_RETENTION_BYTES),
-                AS_RETENTION,
-                log.deletesOldSegments() ? log.retentionBytes() : -1);
+        long retentionMs = log.deletesOldSegments() ? log.retentionMs() : -1;
+        long localMs = orElse(values.get(TopicSettings.LOCAL_RETENTION_MS), AS_RETENTION, retentionMs);
+        long retentionBytes = log.deletesOldSegments() ? log.retentionBytes() : -1;
+        long localBytes = orElse(values.get(TopicSettings.LOCAL_RETENTION_BYTES), AS_RETENTION, retentionBytes);
         return new TopicTiering(
                 values.get(TopicSettings.REMOTE_STORAGE),
                 values.get(TopicSettings.REMOTE_COPY_DISABLE),

@@ -82,11 +82,8 @@ final class TruncationGuard {
     /// Whether the leader was chosen without this replica and without proof. Then records above the high watermark of
     /// this replica may be committed: after a crash, it is a few seconds old.
     static boolean hasMissedComparison(Partition partition) {
-        return partition
-                .state()
-                .verification()
-                .uncompared()
-                .contains(partition.leadership().nodeId());
+        int nodeId = partition.leadership().nodeId();
+        return partition.state().verification().uncompared().contains(nodeId);
     }
 
     /// Saves the end of the log of a replica that [#hasMissedComparison]. Runs on a file thread.

@@ -291,13 +291,11 @@ public final class AutoTopicCreator {
             }
             created.forEach(topic -> codes.put(topic.name(), topic.code()));
             created.forEach(this::warnIfRefused);
-            return barrier.whenUsable(
-                            caller,
-                            created.stream()
-                                    .filter(topic -> topic.topic() != null)
-                                    .map(topic -> topic.topic().id())
-                                    .toList())
-                    .map(_ -> codes);
+            var ids = created.stream()
+                    .filter(topic -> topic.topic() != null)
+                    .map(topic -> topic.topic().id())
+                    .toList();
+            return barrier.whenUsable(caller, ids).map(_ -> codes);
         });
     }
 }

@@ -68,4 +68,12 @@ public final class ColdReads {
         lookup.run();
         return lookup;
     }
+
+    /// Loads what a reader of `partition` will need next, if that is not in memory.
+    public void readAhead(Shard owner, Partition partition) {
+        var reader = partition.reader();
+        reader.nextColdLookup()
+                .flatMap(lookup -> load(owner, lookup))
+                .ifPresent(loading -> loading.thenAccept(reader::completeLookup));
+    }
 }

@@ -1,6 +1,5 @@
 package io.millrace.rpc;
 
-import io.millrace.config.HostPort;
 import io.millrace.net.Connection;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundFrame;
@@ -31,11 +30,6 @@ public final class PeerConnection implements Connection {
     /// The id of the other node, -1 when it has not joined the cluster yet.
     public int nodeId() {
         return identity.nodeId();
-    }
-
-    /// The address at which the other node says that it is reached.
-    public HostPort clusterAddress() {
-        return identity.clusterAddress();
     }
 
     PeerIdentity identity() {

@@ -63,10 +63,8 @@ public final class RpcChannel implements AutoCloseable {
     /// @param body the request, from position to limit; it must not be modified until the promise completes
     public Promise<RpcResult> send(PeerApi api, ByteBuffer body, Duration timeout) {
         var promise = new Promise<RpcResult>();
-        send(
-                new PendingRequest(
-                        RpcHeader.newRequestHeader(api, body.remaining()), body.slice(), new ResponseCopier(promise)),
-                timeout);
+        var header = RpcHeader.newRequestHeader(api, body.remaining());
+        send(new PendingRequest(header, body.slice(), new ResponseCopier(promise)), timeout);
         return promise;
     }
 

@@ -76,13 +76,9 @@ final class ThreadedStore implements ObjectStore {
     }
 
     private static ThreadPoolExecutor threads(String name, int count) {
+        var factory = Thread.ofPlatform().name(name, 0).daemon().factory();
         var threads = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_THREAD_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                Thread.ofPlatform().name(name, 0).daemon().factory());
+                count, count, IDLE_THREAD_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), factory);
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

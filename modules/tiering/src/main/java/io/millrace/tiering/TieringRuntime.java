@@ -160,10 +160,6 @@ public final class TieringRuntime {
         return backups;
     }
 
-    public MeteredStore store() {
-        return store;
-    }
-
     public StoreCheck check() {
         return check;
     }

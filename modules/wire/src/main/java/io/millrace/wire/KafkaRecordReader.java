@@ -40,10 +40,8 @@ public final class KafkaRecordReader implements RecordReader {
                 var record = next(records, batch);
                 decompressedBytes += record.sizeInBytes();
                 if (decompressedBytes > maxDecompressedBytes) {
-                    throw malformed(
-                            batch,
-                            new IllegalArgumentException(
-                                    "decompresses to more than " + maxDecompressedBytes + " bytes"));
+                    var message = "decompresses to more than " + maxDecompressedBytes + " bytes";
+                    throw malformed(batch, new IllegalArgumentException(message));
                 }
                 visitor.accept(fromKafka(record));
             }

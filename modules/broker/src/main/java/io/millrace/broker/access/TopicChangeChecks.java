@@ -80,13 +80,14 @@ final class TopicChangeChecks {
     private static CreatableTopicResult refusedCreation(
             RequestContext context, String name, Optional<String> ownPrefix) {
         var right = context.missingRight(Operation.CREATE, ResourceType.TOPIC, name);
+        var message = ownPrefix
+                .filter(prefix -> !name.startsWith(prefix))
+                .map(right::messageForTenant)
+                .orElseGet(right::message);
         return new CreatableTopicResult()
                 .setName(name)
                 .setErrorCode(TopicChecks.refusedTopic(context))
-                .setErrorMessage(ownPrefix
-                        .filter(prefix -> !name.startsWith(prefix))
-                        .map(right::messageForTenant)
-                        .orElseGet(right::message));
+                .setErrorMessage(message);
     }
 
     private static boolean addRefusal(List<DeletableTopicResult> refused, @Nullable DeletableTopicResult refusal) {
@@ -116,11 +117,9 @@ final class TopicChangeChecks {
         boolean isKnownToBeMissing = context.access().allowsForTopic(Operation.DESCRIBE, name)
                 && context.image().readableTopic(name).isEmpty();
         var code = isKnownToBeMissing ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.TOPIC_AUTHORIZATION_FAILED;
+        var message = isKnownToBeMissing ? code.message() : TopicChecks.refusalMessage(context, Operation.DELETE, name);
         return DeleteTopicsHandler.result(name, Uuid.ZERO_UUID)
                 .setErrorCode(context.countError(code).code())
-                .setErrorMessage(
-                        isKnownToBeMissing
-                                ? code.message()
-                                : TopicChecks.refusalMessage(context, Operation.DELETE, name));
+                .setErrorMessage(message);
     }
 }

@@ -128,12 +128,8 @@ public final class ClientListing {
                             || client.identity()
                                     .principal()
                                     .equals(context.principal().toString()));
-            errors.add(new ClientError(
-                    kind,
-                    mayRead ? error.message() : "",
-                    error.count(),
-                    error.ageMs(),
-                    isDenied(context.image(), client.identity(), kind)));
+            boolean isDenied = isDenied(context.image(), client.identity(), kind);
+            errors.add(new ClientError(kind, mayRead ? error.message() : "", error.count(), error.ageMs(), isDenied));
         }
         return new ClientReport(
                 client.identity(), client.presence(), client.rates(), names, errors, client.throttling());

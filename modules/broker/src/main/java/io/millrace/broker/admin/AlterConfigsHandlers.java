@@ -88,12 +88,10 @@ public final class AlterConfigsHandlers {
                 var message = "unknown operation %d for setting %s".formatted(config.configOperation(), config.name());
                 decided.add(new Outcome(parsed.get(), Errors.INVALID_REQUEST, message));
             } else {
-                var edit = new ConfigEdits(
-                        parsed.get(),
-                        resource.configs().stream()
-                                .map(config ->
-                                        new ConfigEdit(config.name(), op(config).orElseThrow(), config.value()))
-                                .toList());
+                var changes = resource.configs().stream()
+                        .map(config -> new ConfigEdit(config.name(), op(config).orElseThrow(), config.value()))
+                        .toList();
+                var edit = new ConfigEdits(parsed.get(), changes);
                 missingRight(context, edit.resource(), newValues(edit))
                         .ifPresentOrElse(decided::add, () -> edits.add(edit));
             }
@@ -256,11 +254,9 @@ public final class AlterConfigsHandlers {
     }
 
     private Outcome wrongBroker(ConfigResource resource) {
-        return new Outcome(
-                resource,
-                Errors.INVALID_REQUEST,
-                "Unexpected broker id, expected %d or empty string, but received %s"
-                        .formatted(nodeId, resource.name()));
+        var message =
+                "Unexpected broker id, expected %d or empty string, but received %s".formatted(nodeId, resource.name());
+        return new Outcome(resource, Errors.INVALID_REQUEST, message);
     }
 
     private static Outcome unknownType(byte type, String name) {

@@ -53,11 +53,8 @@ public final class DescribeConfigsHandler
         if (resource.resourceType() == BrokerLoggers.TYPE) return loggers(context, resource);
         var parsed = AlterConfigsHandlers.resource(resource.resourceType(), resource.resourceName());
         if (parsed.isEmpty()) {
-            return refused(
-                    context,
-                    resource,
-                    Errors.INVALID_REQUEST,
-                    "resources of type %d have no configuration".formatted(resource.resourceType()));
+            var message = "resources of type %d have no configuration".formatted(resource.resourceType());
+            return refused(context, resource, Errors.INVALID_REQUEST, message);
         }
         return switch (parsed.get().kind()) {
             case TOPIC -> topic(context, request, resource);
@@ -95,10 +92,8 @@ public final class DescribeConfigsHandler
         }
         var topicConfigs = context.image().config(ConfigResource.topic(name));
         int replicas = topic.get().partitions().getFirst().original().size();
-        return described(
-                request,
-                resource,
-                configs.describeTopic(context.image(), topicConfigs, replicas, wantedNames(resource)));
+        var settings = configs.describeTopic(context.image(), topicConfigs, replicas, wantedNames(resource));
+        return described(request, resource, settings);
     }
 
     private DescribeConfigsResult broker(
@@ -107,12 +102,9 @@ public final class DescribeConfigsHandler
             return described(request, resource, configs.describeClusterDefaults(context.image()));
         }
         if (!resource.resourceName().equals(Integer.toString(nodeId))) {
-            return refused(
-                    context,
-                    resource,
-                    Errors.INVALID_REQUEST,
-                    "Unexpected broker id, expected %d or empty string, but received %s"
-                            .formatted(nodeId, resource.resourceName()));
+            var message = "Unexpected broker id, expected %d or empty string, but received %s"
+                    .formatted(nodeId, resource.resourceName());
+            return refused(context, resource, Errors.INVALID_REQUEST, message);
         }
         return described(request, resource, configs.describeBroker(context.image()));
     }
@@ -159,12 +151,13 @@ public final class DescribeConfigsHandler
                 .setConfigSource((isOurs ? ConfigSource.DEFAULT : setting.source()).id())
                 .setConfigType(type(setting.key().type()));
         if (request.includeSynonyms()) {
-            entry.setSynonyms(setting.synonyms().stream()
+            var synonyms = setting.synonyms().stream()
                     .map(layer -> new DescribeConfigsSynonym()
                             .setName(layer.name())
                             .setValue(isSecret ? null : layer.text())
                             .setSource(layer.source().id()))
-                    .toList());
+                    .toList();
+            entry.setSynonyms(synonyms);
         }
         if (request.includeDocumentation())
             entry.setDocumentation(setting.key().documentation().doc());

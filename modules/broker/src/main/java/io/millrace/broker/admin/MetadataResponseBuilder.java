@@ -95,14 +95,12 @@ final class MetadataResponseBuilder {
     private MetadataResponseData response(List<MetadataResponseTopic> topics) {
         var brokers = new MetadataResponseBrokerCollection();
         for (var broker : reachableNodes.nodes()) {
+            var rack = broker.node().rack();
             brokers.add(new MetadataResponseBroker()
                     .setNodeId(broker.node().id())
                     .setHost(broker.endpoint().host())
                     .setPort(broker.endpoint().port())
-                    .setRack(
-                            broker.node().rack().isEmpty()
-                                    ? null
-                                    : broker.node().rack()));
+                    .setRack(rack.isEmpty() ? null : rack));
         }
         // With the exact size, the last topic would make it grow. That takes quadratic time for numbered names.
         var collection = new MetadataResponseTopicCollection(2 * topics.size());

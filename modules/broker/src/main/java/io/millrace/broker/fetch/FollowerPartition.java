@@ -168,7 +168,7 @@ final class FollowerPartition {
                 hasUnsentRecords = records.slice() == null
                         && !atLeastOneBatch
                         && requested.fetchOffset() < partition.logEndOffset();
-                if (records.slice() != null) readAhead(partition, coldReads);
+                if (records.slice() != null) coldReads.readAhead(owner, partition);
                 else if (!hasUnsentRecords) addListener(partition, readContext);
                 yield Promise.completed(records);
             }
@@ -221,15 +221,6 @@ final class FollowerPartition {
         var result = refused.with(partition.reader().readProducerSnapshot(refused.logStartOffset()));
         remainingSnapshotBytes.addAndGet(-result.sizeBytes());
         return Optional.of(result);
-    }
-
-    /// Reads ahead: loads the data of the next read while the follower writes this one.
-    private void readAhead(Partition partition, ColdReads coldReads) {
-        partition
-                .reader()
-                .nextColdLookup()
-                .flatMap(lookup -> coldReads.load(owner, lookup))
-                .ifPresent(loading -> loading.thenAccept(partition.reader()::completeLookup));
     }
 
     /// The data could not be loaded from the disk in time. The follower retries.

@@ -253,7 +253,7 @@ final class PartitionFetch {
                 setCertainResult(partition, done, options);
             case ReadResult.Done done -> {
                 setResult(partition, done, options);
-                if (sizeBytes() > 0) readAhead(partition, options.coldReads());
+                if (sizeBytes() > 0) options.coldReads().readAhead(owner, partition);
                 yield Promise.completed(true);
             }
         };
@@ -273,7 +273,7 @@ final class PartitionFetch {
             case ReadResult.Records records
             when records.slice() != null -> {
                 var limit = new FilteredRead.Limit(maxBytes, options.atLeastOneBatch());
-                Runnable readAhead = () -> readAhead(partition, options.coldReads());
+                Runnable readAhead = () -> options.coldReads().readAhead(owner, partition);
                 yield view.add(owner, partition, records.slice(), limit, options.coldReads(), readAhead)
                         .map(adding -> adding.flatMap(code -> onViewRead(view, partition, records, options, code)))
                         .orElseGet(() -> postpone(partition, options));
@@ -295,15 +295,6 @@ final class PartitionFetch {
         setResult(partition, records.withoutBytes(), options);
         isUnfinished = view.records().canContinue();
         return Promise.completed(true);
-    }
-
-    /// Reads ahead: loads the data of the next read while the client processes this one.
-    private void readAhead(Partition partition, ColdReads coldReads) {
-        partition
-                .reader()
-                .nextColdLookup()
-                .flatMap(lookup -> coldReads.load(owner, lookup))
-                .ifPresent(loading -> loading.thenAccept(partition.reader()::completeLookup));
     }
 
     /// Sets the result if this node is certainly still the leader.

@@ -128,10 +128,8 @@ public final class AlterShareGroupOffsetsHandler
         if (copy != null) return add(context, id, copy);
         // a reset forgets which records the group has skipped, but a restore must not
         long skippedEnd = Math.max(0, Math.min(SkippedEndField.read(partition), partition.startOffset()));
-        return replace(
-                context,
-                id,
-                new ShareState(0, 0, partition.startOffset(), 0, List.of(), new Progress(OffsetSet.EMPTY, skippedEnd)));
+        var progress = new Progress(OffsetSet.EMPTY, skippedEnd);
+        return replace(context, id, new ShareState(0, 0, partition.startOffset(), 0, List.of(), progress));
     }
 
     /// See [ShareStateField].

@@ -209,14 +209,8 @@ final class GroupRecordCodec {
         var subscription = OpaqueBytes.of(in.bytes(compact));
         var assignment = OpaqueBytes.of(in.bytes(compact));
         if (compact) in.skipTags();
-        return new StoredMember(
-                id,
-                instanceId,
-                client,
-                rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs,
-                sessionTimeoutMs,
-                subscription,
-                assignment);
+        int rebalanceMs = rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs;
+        return new StoredMember(id, instanceId, client, rebalanceMs, sessionTimeoutMs, subscription, assignment);
     }
 
     private static int version(KafkaFieldReader in) {

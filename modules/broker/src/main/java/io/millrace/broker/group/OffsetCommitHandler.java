@@ -1,10 +1,12 @@
 package io.millrace.broker.group;
 
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
@@ -39,21 +41,14 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
         var unknownGroupError = context.version() >= FIRST_VERSION_WITH_GROUP_ID_NOT_FOUND
                 ? Errors.GROUP_ID_NOT_FOUND
                 : Errors.ILLEGAL_GENERATION;
-        return groups.submit(
-                        context.shard(),
-                        request.groupId(),
-                        token -> new CommitOffsets(
-                                token,
-                                request.groupId(),
-                                request.generationIdOrMemberEpoch(),
-                                member,
-                                entries.offsets(),
-                                unknownGroupError,
-                                request.retentionTimeMs()))
-                .map(result -> {
-                    entries.complete(result);
-                    return response;
-                });
+        var group = request.groupId();
+        int generation = request.generationIdOrMemberEpoch();
+        LongFunction<GroupCommand> command = token -> new CommitOffsets(
+                token, group, generation, member, entries.offsets(), unknownGroupError, request.retentionTimeMs());
+        return groups.submit(context.shard(), group, command).map(result -> {
+            entries.complete(result);
+            return response;
+        });
     }
 
     private static OffsetCommitResponseTopic addTopic(OffsetCommitRequestTopic topic, OffsetCommitEntries entries) {

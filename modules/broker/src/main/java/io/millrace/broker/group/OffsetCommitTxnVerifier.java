@@ -24,12 +24,9 @@ record OffsetCommitTxnVerifier(
     /// @param topicId the id of `__consumer_offsets`
     Promise<Errors> verify(Shard owner, Uuid topicId, int partition) {
         boolean mayAddPartition = version >= FIRST_VERSION_WITH_IMPLICIT_ADD;
-        return txnCoordinator
-                .verify(
-                        owner,
-                        new VerificationRequest(
-                                transactionalId, producer.id(), producer.epoch(), topicId, partition, mayAddPartition))
-                .map(this::toClient);
+        var request = new VerificationRequest(
+                transactionalId, producer.id(), producer.epoch(), topicId, partition, mayAddPartition);
+        return txnCoordinator.verify(owner, request).map(this::toClient);
     }
 
     private Errors toClient(Errors code) {

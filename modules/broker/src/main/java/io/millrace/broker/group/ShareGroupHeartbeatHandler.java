@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.Client;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
@@ -11,6 +12,7 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
@@ -43,18 +45,10 @@ public final class ShareGroupHeartbeatHandler
         }
         var client = new Client(context.clientId(), context.clientHost());
         var topics = request.subscribedTopicNames() == null ? null : new TreeSet<>(request.subscribedTopicNames());
-        return groups.submit(
-                        context.shard(),
-                        request.groupId(),
-                        token -> new ShareGroupHeartbeat(
-                                token,
-                                request.groupId(),
-                                request.memberId(),
-                                request.memberEpoch(),
-                                client,
-                                request.rackId(),
-                                topics))
-                .map(result -> response(context, result));
+        var group = request.groupId();
+        LongFunction<GroupCommand> command = token -> new ShareGroupHeartbeat(
+                token, group, request.memberId(), request.memberEpoch(), client, request.rackId(), topics);
+        return groups.submit(context.shard(), group, command).map(result -> response(context, result));
     }
 
     /// The first view among the subscribed topics; null if there is none.

@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.state.GroupCommand.Sync;
 import io.millrace.coordinator.group.state.GroupResponse;
@@ -11,6 +12,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.HashMap;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,18 +40,11 @@ public final class SyncGroupHandler implements ApiHandler<SyncGroupRequestData, 
         for (var assignment : request.assignments())
             assignments.put(assignment.memberId(), OpaqueBytes.of(assignment.assignment()));
         var member = new MemberRef(request.memberId(), request.groupInstanceId());
-        return groups.submit(
-                        context.shard(),
-                        request.groupId(),
-                        token -> new Sync(
-                                token,
-                                request.groupId(),
-                                request.generationId(),
-                                member,
-                                request.protocolType(),
-                                request.protocolName(),
-                                assignments))
-                .map(result -> response(context, result));
+        var group = request.groupId();
+        int generation = request.generationId();
+        LongFunction<GroupCommand> command = token ->
+                new Sync(token, group, generation, member, request.protocolType(), request.protocolName(), assignments);
+        return groups.submit(context.shard(), group, command).map(result -> response(context, result));
     }
 
     private static SyncGroupResponseData response(RequestContext context, GroupResponse result) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.state.GroupResponse;
@@ -9,6 +10,7 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
@@ -53,23 +55,14 @@ public final class TxnOffsetCommitHandler
         var unknownGroupError = context.version() >= FIRST_VERSION_WITH_TOPIC_IDS
                 ? Errors.GROUP_ID_NOT_FOUND
                 : Errors.ILLEGAL_GENERATION;
-        return groups.submit(
-                        context.shard(),
-                        request.groupId(),
-                        verifier,
-                        token -> new CommitOffsets(
-                                token,
-                                request.groupId(),
-                                request.generationIdOrMemberEpoch(),
-                                member,
-                                entries.offsets(),
-                                unknownGroupError,
-                                -1,
-                                producer))
-                .map(result -> {
-                    entries.complete(toClient(context, result));
-                    return response;
-                });
+        var group = request.groupId();
+        int generation = request.generationIdOrMemberEpoch();
+        LongFunction<GroupCommand> command = token ->
+                new CommitOffsets(token, group, generation, member, entries.offsets(), unknownGroupError, -1, producer);
+        return groups.submit(context.shard(), group, verifier, command).map(result -> {
+            entries.complete(toClient(context, result));
+            return response;
+        });
     }
 
     private static GroupResponse toClient(RequestContext context, GroupResponse result) {

@@ -64,22 +64,15 @@ final class Subscription {
         partition.addListener(follower, listener);
         if (sentHighWatermark < 0) reportLogStart(partition);
         sentHighWatermark = records.highWatermark();
+        var region = slice == null ? null : new LogFileRegion(slice.fileSlice());
         return new PushedPartition.Records<FileRegion>(
-                number,
-                slice == null ? null : new LogFileRegion(slice.fileSlice()),
-                offset,
-                sentHighWatermark,
-                records.logStartOffset(),
-                records.purgePoint());
+                number, region, offset, sentHighWatermark, records.logStartOffset(), records.purgePoint());
     }
 
     private void advance(Partition leader, long endOffset) {
         offset = endOffset;
-        follower = new ReadContext.Follower(
-                follower.node(),
-                follower.brokerEpoch(),
-                follower.leaderEpoch(),
-                leader.reader().epochOf(endOffset - 1));
+        int lastEpoch = leader.reader().epochOf(endOffset - 1);
+        follower = new ReadContext.Follower(follower.node(), follower.brokerEpoch(), follower.leaderEpoch(), lastEpoch);
     }
 
     void onProgress(FollowerReport.Progress progress) {
@@ -89,10 +82,8 @@ final class Subscription {
             reportLogStart(partition);
         }
         if (progress.durableEnd() < 0) return;
-        partition.onReplicaDurable(
-                follower.node(),
-                follower.brokerEpoch(),
-                new DurableOffset(partition.id(), follower.leaderEpoch(), progress.durableEnd()));
+        var durable = new DurableOffset(partition.id(), follower.leaderEpoch(), progress.durableEnd());
+        partition.onReplicaDurable(follower.node(), follower.brokerEpoch(), durable);
     }
 
     private void reportLogStart(Partition leader) {

@@ -91,13 +91,9 @@ public final class DelegationTokenHandlers {
         var lifetime = new TokenLifetime(
                 limited(request.maxLifetimeMs(), setting(context, DelegationTokenSettings.MAX_LIFETIME)),
                 setting(context, DelegationTokenSettings.EXPIRY_TIME));
+        boolean isStoredUser = context.connectionState().isStoredUser();
         var command = new CreateDelegationToken(
-                newIds.get(),
-                client.toString(),
-                context.connectionState().isStoredUser(),
-                owner.toString(),
-                renewers,
-                lifetime);
+                newIds.get(), client.toString(), isStoredUser, owner.toString(), renewers, lifetime);
         return change(
                 context,
                 command,

@@ -161,12 +161,8 @@ public final class AclArguments {
         if (words.size() != 2) throw CommandException.usage("name a type and one resource, " + example);
         for (var type : ResourceType.values())
             if (AclFormat.nameOf(type).equals(words.getFirst())) return pattern(type, words.getLast());
-        throw CommandException.usage("there is no type %s; use one of %s"
-                .formatted(
-                        words.getFirst(),
-                        Arrays.stream(ResourceType.values())
-                                .map(AclFormat::nameOf)
-                                .collect(Collectors.joining(", "))));
+        var types = Arrays.stream(ResourceType.values()).map(AclFormat::nameOf).collect(Collectors.joining(", "));
+        throw CommandException.usage("there is no type %s; use one of %s".formatted(words.getFirst(), types));
     }
 
     private static ResourcePattern pattern(ResourceType type, String name) {

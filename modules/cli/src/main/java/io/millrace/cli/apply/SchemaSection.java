@@ -71,12 +71,8 @@ final class SchemaSection implements Section {
             var level = entry.oneOf("compatibility", LEVELS);
             var number = entry.count("version", Integer.MAX_VALUE);
             boolean isOnlyLevel = level != null && !entry.has("file") && !entry.has("schema");
-            entries.add(new Wanted(
-                    entry,
-                    subject,
-                    number == null ? null : subject + ":" + number,
-                    level,
-                    isOnlyLevel ? null : read(entry)));
+            var versionName = number == null ? null : subject + ":" + number;
+            entries.add(new Wanted(entry, subject, versionName, level, isOnlyLevel ? null : read(entry)));
         }
     }
 
@@ -95,10 +91,8 @@ final class SchemaSection implements Section {
                 throw entry.invalid("references", "'%s' is not NAME=SUBJECT:VERSION".formatted(reference));
             }
         }
-        return new Schema(
-                type.toUpperCase(Locale.ROOT),
-                entry.has("file") ? entry.fileText("file") : entry.required("schema"),
-                references);
+        var text = entry.has("file") ? entry.fileText("file") : entry.required("schema");
+        return new Schema(type.toUpperCase(Locale.ROOT), text, references);
     }
 
     /// A level holds from its entry on. A subject ends with the level of its last entry that has a level.

@@ -218,11 +218,8 @@ public final class DevCluster extends CliCommand {
         if (isStopping) return;
         printLine(node, "exited with code " + code);
         if (!node.ready().isDone()) return;
-        printLine(
-                node,
-                context()
-                        .replaceProgramName(
-                                "start it again with: millrace " + String.join(" ", node.startArguments())));
+        var hint = "start it again with: millrace " + String.join(" ", node.startArguments());
+        printLine(node, context().replaceProgramName(hint));
     }
 
     private String toJson(List<DevNode> nodes) {

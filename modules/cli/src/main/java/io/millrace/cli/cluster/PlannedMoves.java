@@ -25,11 +25,8 @@ record PlannedMoves(BalancePlan plan) {
     String summary() {
         var moves = CountFormat.format(plan.moves().size(), "move");
         if (plan.copiedBytes() == 0) return moves + ", nothing to copy";
-        return "%s, %s to copy, at least %s"
-                .formatted(
-                        moves,
-                        ByteSizeFormat.format(plan.copiedBytes()),
-                        DurationFormat.formatShort(plan.copySeconds() * 1_000));
+        var duration = DurationFormat.formatShort(plan.copySeconds() * 1_000);
+        return "%s, %s to copy, at least %s".formatted(moves, ByteSizeFormat.format(plan.copiedBytes()), duration);
     }
 
     /// The first moves; see [#hiddenMoves()].

@@ -76,11 +76,8 @@ final class NodeConnection implements AutoCloseable {
     AbstractResponse send(Call<?> call, Duration timeout) throws IOException {
         var max = maxVersions.get(call.api().id);
         if (max == null) throw new UnsupportedVersionException("it does not support " + call.api().name);
-        return send(
-                call.api(),
-                (short) Math.min(max, call.version()),
-                call.request(),
-                Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
+        int timeoutMs = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
+        return send(call.api(), (short) Math.min(max, call.version()), call.request(), timeoutMs);
     }
 
     /// @throws SocketTimeoutException when there is no response in time

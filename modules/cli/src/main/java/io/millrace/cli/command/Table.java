@@ -28,10 +28,6 @@ public final class Table {
         return this;
     }
 
-    boolean isEmpty() {
-        return rows.isEmpty();
-    }
-
     /// @param style whether to print the headings in bold
     public void print(StandardOutput out, boolean style) {
         int columns = headings.size();

@@ -99,14 +99,12 @@ final class ConfigImport extends CliCommand {
                     setting.outcome() == Outcome.CHANGED ? setting.newName() + "=" + shownValue(setting) : null,
                     setting.explanation().isEmpty() ? null : setting.explanation());
         table.print(out(), context().supportsStyle());
-        note("%s: %s"
-                .formatted(
-                        CountFormat.format(imported.settings().size(), "setting"),
-                        String.join(
-                                ", ",
-                                Stream.of(Outcome.values())
-                                        .map(outcome -> count(imported, outcome) + " " + outcome)
-                                        .toList())));
+        var counts = String.join(
+                ", ",
+                Stream.of(Outcome.values())
+                        .map(outcome -> count(imported, outcome) + " " + outcome)
+                        .toList());
+        note("%s: %s".formatted(CountFormat.format(imported.settings().size(), "setting"), counts));
         for (var problem : imported.problems()) note("a node would not start: " + problem);
         if (out == null) note("nothing is written without --out FILE");
         else if (!imported.problems().isEmpty()) note("wrote " + out);

@@ -85,10 +85,8 @@ final class DlqList extends DlqCommand {
         var letters = new ArrayList<>(listing.letters());
         letters.sort(Comparator.comparingLong(letter -> letter.record().timestampMs()));
         if (json) {
-            print(Json.object(
-                    "topic", name,
-                    "records", Json.array(letters, letter -> DeadLetterText.toJson(letter, knowsStates)),
-                    "more", hasMore));
+            var records = Json.array(letters, letter -> DeadLetterText.toJson(letter, knowsStates));
+            print(Json.object("topic", name, "records", records, "more", hasMore));
             return;
         }
         if (letters.isEmpty()) {

@@ -114,12 +114,9 @@ final class OffsetBackups {
         var file = directory.resolve(filePrefix() + TIME_FORMAT.format(now) + ".json");
         try {
             Files.createDirectories(directory);
-            Files.writeString(
-                    file,
-                    Json.toJson(Json.object("group", group, "type", StateNames.format(type), "offsets", offsets))
-                            + "\n",
-                    StandardOpenOption.CREATE_NEW,
-                    StandardOpenOption.WRITE);
+            var document = Json.toJson(Json.object("group", group, "type", StateNames.format(type), "offsets", offsets))
+                    + "\n";
+            Files.writeString(file, document, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             var all = listFiles(directory);
             for (var expired : all.subList(0, Math.max(0, all.size() - MAX_FILES))) Files.deleteIfExists(expired);
         } catch (IOException e) {
@@ -163,9 +160,7 @@ final class OffsetBackups {
     }
 
     private static CommandException cannotSave(String reason, @Nullable Exception cause) {
-        return CommandException.failed(
-                "nothing was changed, because the previous offsets cannot be saved: " + reason,
-                "set XDG_STATE_HOME to a writable directory",
-                cause);
+        var message = "nothing was changed, because the previous offsets cannot be saved: " + reason;
+        return CommandException.failed(message, "set XDG_STATE_HOME to a writable directory", cause);
     }
 }

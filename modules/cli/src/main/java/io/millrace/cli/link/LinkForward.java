@@ -25,13 +25,12 @@ final class LinkForward extends NamedLinkCommand {
     int execute(LinkRequests links) throws Exception {
         var link = links.statusAfter(new LinkRequest.Forward(name, !isOff));
         if (!isOff) check(links, new LinkRequest.Check(name));
-        printResult(
-                link,
-                "link %s %s writes to %s"
-                        .formatted(
-                                name,
-                                isOff ? "no longer forwards" : "forwards",
-                                link.spec().from()));
+        var outcome = "link %s %s writes to %s"
+                .formatted(
+                        name,
+                        isOff ? "no longer forwards" : "forwards",
+                        link.spec().from());
+        printResult(link, outcome);
         return ExitCode.OK;
     }
 }

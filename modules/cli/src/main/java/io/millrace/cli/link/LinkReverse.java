@@ -60,17 +60,12 @@ final class LinkReverse extends NamedLinkCommand {
         var preview = links.plan(draft.reverse(name, true));
         if (isDryRun || !json) printPlan(preview, isDryRun);
         if (isDryRun) return ExitCode.OK;
-        confirmation.require(
-                context(),
-                "Make %s of this cluster read-only?"
-                        .formatted(CountFormat.format(topicsOf(preview).size(), "topic")));
+        var topicCount = CountFormat.format(topicsOf(preview).size(), "topic");
+        confirmation.require(context(), "Make %s of this cluster read-only?".formatted(topicCount));
         var reversed = topicsOf(links.plan(draft.reverse(name, false)));
         var polling = new LinkPolling(links, this::note);
-        var link = polling.await(
-                polling.retry(() -> links.describe(name)),
-                reversed::contains,
-                LinkReverse::isOver,
-                connectionOptions.timeoutOr(TIMEOUT));
+        var begun = polling.retry(() -> links.describe(name));
+        var link = polling.await(begun, reversed::contains, LinkReverse::isOver, connectionOptions.timeoutOr(TIMEOUT));
         boolean hasStopped = LinkDocuments.stoppedPartitions(link.mirrors()) > 0;
         printStatus(link, text -> {
             if (!hasStopped)

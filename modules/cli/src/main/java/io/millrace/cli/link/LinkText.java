@@ -208,11 +208,8 @@ final class LinkText {
             for (var item : shown(items)) {
                 boolean isRenamed =
                         !item.localName().isEmpty() && !item.localName().equals(item.name());
-                table.addRow(
-                        kind,
-                        item.name().isEmpty() ? null : item.name(),
-                        isRenamed ? "as " + item.localName() : copied,
-                        item.note());
+                var outcome = isRenamed ? "as " + item.localName() : copied;
+                table.addRow(kind, item.name().isEmpty() ? null : item.name(), outcome, item.note());
             }
             int rest = items.size() - shown(items).size();
             if (rest > 0) table.addRow(kind, "and %d more".formatted(rest), copied, "");

@@ -25,12 +25,9 @@ final class EmptyReplicas {
             if (replicas.namesIn(data.toString()).stream().noneMatch(names)) return false;
             if (!new CheckpointedOffsets(data).mayHaveRecords(names)) return true;
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.NOT_FOUND,
-                    "found no log files, and cannot tell whether %s should have any: %s"
-                            .formatted(data, e.getMessage()),
-                    "run this as the user of the node",
-                    e);
+            var message = "found no log files, and cannot tell whether %s should have any: %s"
+                    .formatted(data, e.getMessage());
+            throw new CommandException(ExitCode.NOT_FOUND, message, "run this as the user of the node", e);
         }
         throw CommandException.notFound(
                 "found no log files, but the checkpoints in %s show records, or are damaged".formatted(data),

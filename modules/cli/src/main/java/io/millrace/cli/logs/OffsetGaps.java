@@ -41,11 +41,9 @@ final class OffsetGaps {
     Optional<Finding> checkBetweenSegments(long from, long until, Path segment) {
         if (isExpected(from, until)) return Optional.empty();
         if (isLoss(from, until)) return Optional.of(Finding.error(segment, -1, lossMessage(from, until)));
-        return Optional.of(Finding.warning(
-                segment,
-                -1,
-                "no records between offset %d and this segment; normal in a compacted topic"
-                        .formatted(Math.max(startOffset, from))));
+        var message = "no records between offset %d and this segment; normal in a compacted topic"
+                .formatted(Math.max(startOffset, from));
+        return Optional.of(Finding.warning(segment, -1, message));
     }
 
     /// The finding for all gaps that [#checkWithinSegment] has counted since the previous call, if any.

@@ -68,11 +68,9 @@ record QuarantinedOffsets(List<Range> ranges, List<Finding> findings) {
         var keptIn = "%020d%s".formatted(range.first(), FILE_EXTENSION);
         var remains =
                 Files.exists(partition.resolve(keptIn)) ? "the damaged bytes are in " + keptIn : "no bytes are left";
-        return Finding.error(
-                file,
-                -1,
-                "offsets %d to %d are quarantined: their records were damaged or missing on the disk; %s"
-                        .formatted(range.first(), range.end() - 1, remains));
+        var message = "offsets %d to %d are quarantined: their records were damaged or missing on the disk; %s"
+                .formatted(range.first(), range.end() - 1, remains);
+        return Finding.error(file, -1, message);
     }
 
     /// The number of quarantined offsets.

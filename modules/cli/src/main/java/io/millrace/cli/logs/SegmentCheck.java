@@ -177,10 +177,8 @@ final class SegmentCheck implements SegmentScanner.Listener {
             long offset = offsetIndex.key(nextOffsetEntry);
             long position = offsetIndex.value(nextOffsetEntry);
             if (position < batchPosition) {
-                indexError(
-                        offsetIndex,
-                        nextOffsetEntry,
-                        "points to position %d, where no batch starts".formatted(position));
+                var problem = "points to position %d, where no batch starts".formatted(position);
+                indexError(offsetIndex, nextOffsetEntry, problem);
             } else if (offset < batch.baseOffset()) {
                 indexError(
                         offsetIndex,
@@ -205,10 +203,8 @@ final class SegmentCheck implements SegmentScanner.Listener {
         while (nextTimeEntry < timeIndex.count() && timeIndex.value(nextTimeEntry) <= batch.lastOffset()) {
             long timestampMs = timeIndex.key(nextTimeEntry);
             if (maxTimestampMs > timestampMs && timeIndex.value(nextTimeEntry) >= batch.baseOffset()) {
-                indexError(
-                        timeIndex,
-                        nextTimeEntry,
-                        "has timestamp %d, but an earlier record has %d".formatted(timestampMs, maxTimestampMs));
+                var problem = "has timestamp %d, but an earlier record has %d".formatted(timestampMs, maxTimestampMs);
+                indexError(timeIndex, nextTimeEntry, problem);
             }
             nextTimeEntry++;
         }
@@ -297,10 +293,8 @@ final class SegmentCheck implements SegmentScanner.Listener {
                     "points to position %d, past the end of the log".formatted(offsetIndex.value(nextOffsetEntry)));
         }
         if (nextTimeEntry < timeIndex.count()) {
-            indexError(
-                    timeIndex,
-                    nextTimeEntry,
-                    "points to offset %d, past the end of the log".formatted(timeIndex.value(nextTimeEntry)));
+            var problem = "points to offset %d, past the end of the log".formatted(timeIndex.value(nextTimeEntry));
+            indexError(timeIndex, nextTimeEntry, problem);
         }
         if (timeIndex.count() > 0 && timeIndex.key(timeIndex.count() - 1) > maxTimestampMs && batches > 0) {
             indexError(

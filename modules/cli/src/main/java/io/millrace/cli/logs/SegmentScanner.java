@@ -135,14 +135,9 @@ final class SegmentScanner {
             reportPending();
             long end = next.isPresent() ? next.get().first() : nextBaseOffset;
             if (end != UNKNOWN) end = Math.max(end, nextOffset);
-            listener.onDamage(new Damage(
-                    position,
-                    resumesAt,
-                    nextOffset,
-                    end,
-                    invalid.claimedEnd() != UNKNOWN,
-                    next.isEmpty(),
-                    invalid.reason()));
+            boolean hasClaimedEnd = invalid.claimedEnd() != UNKNOWN;
+            listener.onDamage(
+                    new Damage(position, resumesAt, nextOffset, end, hasClaimedEnd, next.isEmpty(), invalid.reason()));
         }
         position = resumesAt;
         if (next.isPresent()) nextOffset = next.get().first();

@@ -71,14 +71,8 @@ final class CapacityPlan {
         int copies = workload.replicas() - 1;
         var divisor = workload.compression() == 1 ? "" : " / " + formatRatio(workload.compression());
         add("records in", workload.recordsPerSecond(), formatCount(workload.recordsPerSecond()) + "/s", "--rate");
-        addRate(
-                "bytes in",
-                in,
-                "%s/s x %s%s"
-                        .formatted(
-                                formatCount(workload.recordsPerSecond()),
-                                formatBytes(workload.recordBytes()),
-                                divisor));
+        var recordRate = formatCount(workload.recordsPerSecond());
+        addRate("bytes in", in, "%s/s x %s%s".formatted(recordRate, formatBytes(workload.recordBytes()), divisor));
         add(
                 "kept",
                 workload.keptBytes(),
@@ -174,10 +168,8 @@ final class CapacityPlan {
     private void needCores(double cores) {
         long brokers = (long) Math.ceil(cores / (machine.cores() * MAX_USE));
         brokersByReason.put("processors", brokers);
-        addCount(
-                "brokers for processors",
-                brokers,
-                "%.1f / (%d cores x %.0f%%)".formatted(cores, machine.cores(), MAX_USE * 100));
+        var formula = "%.1f / (%d cores x %.0f%%)".formatted(cores, machine.cores(), MAX_USE * 100);
+        addCount("brokers for processors", brokers, formula);
     }
 
     private void needHeap() {
@@ -185,11 +177,9 @@ final class CapacityPlan {
         long perBroker = machine.maxReplicas(workload.partitions());
         long brokers = Math.ceilDiv(replicas, perBroker);
         brokersByReason.put("partitions", brokers);
-        addCount(
-                "brokers for partitions",
-                brokers,
-                "%,d replicas / %,d in a heap of %s"
-                        .formatted(replicas, perBroker, formatBytes(machine.maxHeapBytes())));
+        var formula = "%,d replicas / %,d in a heap of %s"
+                .formatted(replicas, perBroker, formatBytes(machine.maxHeapBytes()));
+        addCount("brokers for partitions", brokers, formula);
     }
 
     /// Adds and returns the heap of a broker that has taken over its share of a failed broker's replicas.
@@ -217,12 +207,10 @@ final class CapacityPlan {
                 .max(Map.Entry.comparingByValue())
                 .orElseThrow();
         long brokers = Math.max(most.getValue() + 1, workload.replicas());
-        addCount(
-                "brokers",
-                brokers,
-                brokers == most.getValue() + 1
-                        ? "%d for %s, and one that may fail".formatted(most.getValue(), most.getKey())
-                        : "one for each replica");
+        var formula = brokers == most.getValue() + 1
+                ? "%d for %s, and one that may fail".formatted(most.getValue(), most.getKey())
+                : "one for each replica";
+        addCount("brokers", brokers, formula);
         return brokers;
     }
 
@@ -233,11 +221,9 @@ final class CapacityPlan {
             addCount("partitions", workload.partitions(), "--partitions");
             return workload.partitions();
         }
-        addCount(
-                "partitions",
-                partitions,
-                "%s/s / %s/s for one consumer, as many on each broker"
-                        .formatted(formatBytes(bytesPerSecond), formatBytes(PARTITION_BYTES_PER_SECOND)));
+        var formula = "%s/s / %s/s for one consumer, as many on each broker"
+                .formatted(formatBytes(bytesPerSecond), formatBytes(PARTITION_BYTES_PER_SECOND));
+        addCount("partitions", partitions, formula);
         return partitions;
     }
 

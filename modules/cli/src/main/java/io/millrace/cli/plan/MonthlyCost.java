@@ -72,10 +72,8 @@ record MonthlyCost(
         var figures = new ArrayList<Figure>();
         figures.add(figure("cost of machines", brokers * broker, "%d x %s".formatted(brokers, money(broker))));
         figures.add(figure("cost of disks", disksTb * diskTb, "%.0f TB x %s".formatted(disksTb, money(diskTb))));
-        figures.add(figure(
-                "cost of copying",
-                copiedTbPerMonth * copiedTb,
-                "%.0f TB between zones x %s".formatted(copiedTbPerMonth, money(copiedTb))));
+        var formula = "%.0f TB between zones x %s".formatted(copiedTbPerMonth, money(copiedTb));
+        figures.add(figure("cost of copying", copiedTbPerMonth * copiedTb, formula));
         if (workload.hasStore() && storeTb != null) {
             double storedTb = workload.storedBytes() / TB;
             figures.add(figure(

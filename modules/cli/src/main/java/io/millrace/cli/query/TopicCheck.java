@@ -1,5 +1,6 @@
 package io.millrace.cli.query;
 
+import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public final class TopicCheck {
             return partitions.get(METADATA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
             requireTopic(topic, properties);
-            return await(partitions);
+            return AdminCommand.await(partitions);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }
@@ -68,14 +69,6 @@ public final class TopicCheck {
                     == Errors.LEADER_NOT_AVAILABLE.code();
         } catch (IOException | UnsupportedVersionException _) {
             return false; // an old Kafka does not know this version of the request; the list of topics decides
-        }
-    }
-
-    private static int await(CompletableFuture<Integer> partitions) throws Exception {
-        try {
-            return partitions.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
         }
     }
 }

@@ -72,11 +72,10 @@ public final class TopicQueries {
 
     /// @param defaultHint what to do if no other topic has a similar name
     public static CommandException notFound(String name, Collection<String> known, String defaultHint) {
-        return CommandException.notFound(
-                "topic " + name + " does not exist",
-                SpellingSuggestion.suggestWord(name, known)
-                        .map(near -> "did you mean: " + near)
-                        .orElse(defaultHint));
+        var hint = SpellingSuggestion.suggestWord(name, known)
+                .map(near -> "did you mean: " + near)
+                .orElse(defaultHint);
+        return CommandException.notFound("topic " + name + " does not exist", hint);
     }
 
     /// The partitions of `topic` with the numbers `selected`, in order; all partitions if it is empty.

@@ -54,10 +54,7 @@ public final class TransactionQueries {
 
     /// How long a transaction has been open; null if it is not open.
     public static @Nullable Long ageMs(TransactionDescription transaction, long nowMs) {
-        return TransactionList.ageMs(
-                        transaction.state(),
-                        transaction.transactionStartTimeMs().orElse(-1),
-                        nowMs)
-                .orElse(null);
+        long startMs = transaction.transactionStartTimeMs().orElse(-1);
+        return TransactionList.ageMs(transaction.state(), startMs, nowMs).orElse(null);
     }
 }

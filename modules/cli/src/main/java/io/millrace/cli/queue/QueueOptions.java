@@ -74,16 +74,9 @@ final class QueueOptions {
     QueueSettings settings() throws CommandException {
         if (order != null && !order.equals("key") && !order.equals("none"))
             throw CommandException.usage("--order must be key or none");
+        var maxRetries = retries == null ? null : Long.valueOf(retries);
         return new QueueSettings(
-                retries == null ? null : Long.valueOf(retries),
-                backoffMs,
-                maxBackoffMs,
-                order,
-                priority,
-                lockMs,
-                ttlMs,
-                delayMs,
-                deadRetentionMs);
+                maxRetries, backoffMs, maxBackoffMs, order, priority, lockMs, ttlMs, delayMs, deadRetentionMs);
     }
 
     /// Converts a duration to milliseconds.

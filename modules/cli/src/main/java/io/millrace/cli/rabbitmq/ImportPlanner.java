@@ -152,10 +152,8 @@ final class ImportPlanner {
             if (HeaderFilter.parse(filter) instanceof HeaderFilter.Result.Invalid(var message))
                 return fail(
                         name, "its bindings to %s do not fit into a filter: %s".formatted(exchange.name(), message));
-            views.add(new PlannedTopic(
-                    view,
-                    Map.of(ViewSettings.SOURCE.name(), topic, ViewSettings.FILTER.name(), filter),
-                    topic + " where " + filter));
+            var settings = Map.of(ViewSettings.SOURCE.name(), topic, ViewSettings.FILTER.name(), filter);
+            views.add(new PlannedTopic(view, settings, topic + " where " + filter));
             if (sharedTtlMs(exchange.name()) != translation.ttlMs())
                 differs(
                         "queue",

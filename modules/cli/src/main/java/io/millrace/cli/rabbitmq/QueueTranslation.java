@@ -21,16 +21,9 @@ record QueueTranslation(Queue queue) {
     QueueSettings settings(boolean hasOwnTopic) {
         long limit = number("delivery-limit", -1);
         long retries = limit < 0 ? MAX_RETRIES : Math.clamp(limit, 1, MAX_RETRIES);
+        boolean hasPriority = number("max-priority", 0) > 0;
         return new QueueSettings(
-                retries,
-                null,
-                null,
-                null,
-                number("max-priority", 0) > 0,
-                null,
-                hasOwnTopic ? ttlMs() : null,
-                null,
-                null);
+                retries, null, null, null, hasPriority, null, hasOwnTopic ? ttlMs() : null, null, null);
     }
 
     /// Streams ignore a time to live.

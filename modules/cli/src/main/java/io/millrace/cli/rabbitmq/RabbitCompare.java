@@ -109,11 +109,8 @@ final class RabbitCompare extends AdminCommand {
                 throw CommandException.failed(
                         expected + " has no messages to compare", "messages count once they are older than --margin");
             consumer.assign(actualPartitions);
-            read(
-                    consumer,
-                    false,
-                    last == null ? new Window(expectedTimes.getMin(), window.endMs()) : window,
-                    comparison);
+            var searched = last == null ? new Window(expectedTimes.getMin(), window.endMs()) : window;
+            read(consumer, false, searched, comparison);
             comparison.finish(difference -> {
                 if (counts.merge(difference.kind(), 1L, Long::sum) <= limit) listed.add(difference);
             });

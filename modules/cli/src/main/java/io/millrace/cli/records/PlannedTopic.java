@@ -57,9 +57,7 @@ record PlannedTopic(String name, int partitions, Config config) {
     }
 
     private CommandException unfit(int exitCode, String flaw, String options) {
-        return new CommandException(
-                exitCode,
-                "topic %s does not exist, and a new topic %s".formatted(name, flaw),
-                "millrace topic create %s %s".formatted(name, options));
+        var message = "topic %s does not exist, and a new topic %s".formatted(name, flaw);
+        return new CommandException(exitCode, message, "millrace topic create %s %s".formatted(name, options));
     }
 }

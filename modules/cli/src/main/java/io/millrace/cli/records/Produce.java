@@ -281,11 +281,10 @@ public final class Produce extends CliCommand {
             return new JsonRecordSource(InputLines.open(context().in()), parser);
         // only in plain values is every byte data
         boolean isText = isTextFile || !format.equalsIgnoreCase("text") || schema != null;
-        return RecordSource.lines(
-                isText
-                        ? InputLines.open(context().in())
-                        : InputLines.raw(context().in()),
-                parser);
+        var lines = isText
+                ? InputLines.open(context().in())
+                : InputLines.raw(context().in());
+        return RecordSource.lines(lines, parser);
     }
 
     private void printSent(RecordSender.Sent record) {

@@ -107,13 +107,9 @@ final class RecordParser {
 
         var all = new ArrayList<>(headers);
         all.addAll(record.headers());
-        return encode(new ProducerRecord<>(
-                topic,
-                partition == null ? record.partition() : partition,
-                record.timestampMs(),
-                record.keyOr(key),
-                record.value(),
-                all));
+        var target = partition == null ? record.partition() : partition;
+        return encode(
+                new ProducerRecord<>(topic, target, record.timestampMs(), record.keyOr(key), record.value(), all));
     }
 
     /// A record that was read and decoded may still have its old schema id in a header, which readers would prefer.

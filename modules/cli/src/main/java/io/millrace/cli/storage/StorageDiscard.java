@@ -60,10 +60,8 @@ final class StorageDiscard extends AdminCommand {
     }
 
     private static String describe(Discarded sum) {
+        var missing = sum.missing() == 0 ? "" : ", and " + CountFormat.format(sum.missing(), "missing offset");
         return "%s with %s%s"
-                .formatted(
-                        CountFormat.format(sum.objects(), "object"),
-                        ByteSizeFormat.format(sum.bytes()),
-                        sum.missing() == 0 ? "" : ", and " + CountFormat.format(sum.missing(), "missing offset"));
+                .formatted(CountFormat.format(sum.objects(), "object"), ByteSizeFormat.format(sum.bytes()), missing);
     }
 }

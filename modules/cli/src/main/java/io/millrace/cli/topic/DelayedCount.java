@@ -27,10 +27,8 @@ final class DelayedCount extends DelayedCommand {
             return;
         }
         var table = new Table("TOPIC", "DELAYED", "NEXT DUE");
-        table.addRow(
-                name,
-                count.records(),
-                count.nextDue().map(TimestampFormat::formatUtc).orElse("-"));
+        var nextDue = count.nextDue().map(TimestampFormat::formatUtc).orElse("-");
+        table.addRow(name, count.records(), nextDue);
         print(table);
     }
 }

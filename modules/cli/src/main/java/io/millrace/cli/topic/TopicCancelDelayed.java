@@ -18,7 +18,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -101,10 +100,8 @@ final class TopicCancelDelayed extends AdminCommand {
         try (var connection = registry.connect(context(), admin())) {
             return SchemaEncoder.load(connection, subject).encode(keyBytes());
         } catch (IllegalArgumentException e) {
-            throw CommandException.usage(
-                    "--key does not match %s: %s".formatted(subject, e.getMessage()),
-                    "KEY is JSON, so a text needs quotes: --key '\"order-7\"'",
-                    e);
+            var message = "--key does not match %s: %s".formatted(subject, e.getMessage());
+            throw CommandException.usage(message, "KEY is JSON, so a text needs quotes: --key '\"order-7\"'", e);
         }
     }
 
@@ -119,14 +116,6 @@ final class TopicCancelDelayed extends AdminCommand {
 
     private static List<Integer> numbers(Set<TopicPartition> chosen) {
         return chosen.stream().map(partition -> partition.partition()).sorted().toList();
-    }
-
-    private static void await(Future<RecordMetadata> result) throws Exception {
-        try {
-            result.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
-        }
     }
 
     @Override

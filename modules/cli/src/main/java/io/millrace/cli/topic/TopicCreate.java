@@ -77,10 +77,8 @@ final class TopicCreate extends AdminCommand {
         } catch (ClientException e) {
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             if (!ifNotExists) {
-                throw CommandException.failed(
-                        "topic " + name + " exists already",
-                        "see it with: millrace topic describe " + name + "   (or add --if-not-exists)",
-                        e);
+                var hint = "see it with: millrace topic describe " + name + "   (or add --if-not-exists)";
+                throw CommandException.failed("topic " + name + " exists already", hint, e);
             }
             created = false;
         }
@@ -101,11 +99,8 @@ final class TopicCreate extends AdminCommand {
                             CountFormat.format(count, "partition"),
                             CountFormat.format(TopicQueries.replicationFactor(description), "replica")));
         }
-        MinInSyncReplicasWarning.warning(
-                        admin(),
-                        description,
-                        created ? settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS) : null)
-                .ifPresent(this::note);
+        var minInSync = created ? settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS) : null;
+        MinInSyncReplicasWarning.warning(admin(), description, minInSync).ifPresent(this::note);
         return ExitCode.OK;
     }
 
@@ -119,11 +114,9 @@ final class TopicCreate extends AdminCommand {
                 return topics.getFirst();
             }
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new CommandException(
-                        ExitCode.UNREACHABLE,
-                        "topic " + name + " exists, but some of its partitions have no leader after "
-                                + DurationFormat.formatSeconds(connectionOptions.timeout()),
-                        "see: millrace topic describe " + name);
+                var message = "topic " + name + " exists, but some of its partitions have no leader after "
+                        + DurationFormat.formatSeconds(connectionOptions.timeout());
+                throw new CommandException(ExitCode.UNREACHABLE, message, "see: millrace topic describe " + name);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }

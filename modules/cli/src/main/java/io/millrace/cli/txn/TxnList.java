@@ -86,12 +86,8 @@ final class TxnList extends AdminCommand {
         for (var row : rows) {
             var age = row.ageMs() == null ? null : DurationFormat.formatShort(row.ageMs());
             var listing = row.listing();
-            table.addRow(
-                    listing.transactionalId(),
-                    StateNames.format(listing.state()),
-                    age,
-                    listing.producerId(),
-                    row.coordinator());
+            var state = StateNames.format(listing.state());
+            table.addRow(listing.transactionalId(), state, age, listing.producerId(), row.coordinator());
         }
         print(table);
         return ExitCode.OK;

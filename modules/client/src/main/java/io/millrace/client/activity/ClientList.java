@@ -43,12 +43,8 @@ public record ClientList(List<ClientReport> clients, List<String> gaps) {
 
     /// The JSON document, as a tree of maps and lists.
     public Object document(FieldNames names) {
-        return names.object()
-                .put(
-                        "clients",
-                        clients.stream().map(client -> document(client, names)).toList())
-                .put("gaps", gaps)
-                .values();
+        var documents = clients.stream().map(client -> document(client, names)).toList();
+        return names.object().put("clients", documents).put("gaps", gaps).values();
     }
 
     private static Object document(ClientReport client, FieldNames names) {

@@ -201,11 +201,8 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
             steps.add("the replicas on %s count as in sync again after the demotion".formatted(format(demoted)));
         if (!behind.isEmpty())
             steps.add("wait for %s to catch up; if that takes long, check disks and network".formatted(format(behind)));
-        problems.add(new ClusterProblem(
-                Kind.UNDER_REPLICATED_PARTITIONS,
-                effect,
-                "%s%s: %s".formatted(cause(down, demoted, behind), effect, late.names()),
-                String.join("; ", steps)));
+        var detail = "%s%s: %s".formatted(cause(down, demoted, behind), effect, late.names());
+        problems.add(new ClusterProblem(Kind.UNDER_REPLICATED_PARTITIONS, effect, detail, String.join("; ", steps)));
     }
 
     /// The nodes that the partitions wait for, and that are not known to run.

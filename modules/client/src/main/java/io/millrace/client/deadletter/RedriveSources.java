@@ -88,10 +88,8 @@ final class RedriveSources {
         var coordinator = new CoordinatorRequests(group);
         boolean isDeleted = false;
         try {
-            var code = codeOf(coordinator.send(
-                    kafka,
-                    Call.of(new ShareGroupDescribeRequestData().setGroupIds(List.of(group))),
-                    RedriveSources::codeOf));
+            var call = Call.of(new ShareGroupDescribeRequestData().setGroupIds(List.of(group)));
+            var code = codeOf(coordinator.send(kafka, call, RedriveSources::codeOf));
             isDeleted = code == Errors.GROUP_ID_NOT_FOUND;
             if (code != Errors.NONE && !isDeleted) throw coordinator.refusal(code, Optional.empty());
         } catch (ClientException e) {

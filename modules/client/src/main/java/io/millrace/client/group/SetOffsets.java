@@ -48,10 +48,8 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
 
     @Override
     public List<Permission> permissions() {
-        return ChangeRules.permissions(
-                Operation.READ,
-                group,
-                PartitionOffsets.byTopic(offsets.keySet()).keySet());
+        var topics = PartitionOffsets.byTopic(offsets.keySet()).keySet();
+        return ChangeRules.permissions(Operation.READ, group, topics);
     }
 
     @Override

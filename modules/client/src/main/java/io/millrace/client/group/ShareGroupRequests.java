@@ -91,14 +91,12 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
 
     /// Deletes the offsets in all partitions of these topics.
     public void deleteOffsets(Collection<String> topics) throws IOException, InterruptedException {
-        var response = coordinator.send(
-                kafka,
-                Call.of(new DeleteShareGroupOffsetsRequestData()
-                        .setGroupId(coordinator.group())
-                        .setTopics(topics.stream()
-                                .map(topic -> new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic))
-                                .toList())),
-                each -> Errors.forCode(each.errorCode()));
+        var call = Call.of(new DeleteShareGroupOffsetsRequestData()
+                .setGroupId(coordinator.group())
+                .setTopics(topics.stream()
+                        .map(topic -> new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic))
+                        .toList()));
+        var response = coordinator.send(kafka, call, each -> Errors.forCode(each.errorCode()));
         if (response.errorCode() != Errors.NONE.code())
             throw coordinator.refusal(
                     Errors.forCode(response.errorCode()), Optional.ofNullable(response.errorMessage()));

@@ -2,10 +2,9 @@ package io.millrace.client.produce;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.model.Digests;
 import io.millrace.model.record.OneTimeProducers;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +28,8 @@ public record IdempotencyKey(long producerId) {
     }
 
     private static long hash(String text) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-            return ByteBuffer.wrap(digest).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        var digest = Digests.sha256().digest(text.getBytes(UTF_8));
+        return ByteBuffer.wrap(digest).getLong();
     }
 
     /// The partition of the messages without a key of their own.

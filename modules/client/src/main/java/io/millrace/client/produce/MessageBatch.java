@@ -60,11 +60,8 @@ final class MessageBatch {
         for (int i = 0; i < all.length; i++) {
             var message = messages.get(i);
             var own = message.timestamp();
-            all[i] = new SimpleRecord(
-                    own == null ? timeMs : own,
-                    message.key(),
-                    message.value(),
-                    message.headers().toArray(new Header[0]));
+            var headers = message.headers().toArray(new Header[0]);
+            all[i] = new SimpleRecord(own == null ? timeMs : own, message.key(), message.value(), headers);
         }
         var owner = producer;
         return owner == null

@@ -201,10 +201,8 @@ public final class TransactionalProducer {
                 .setTimeoutMs(TIMEOUT_MS)
                 .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator()));
         try {
-            var response = kafka.send(
-                    Objects.requireNonNull(leaders.get(target)),
-                    isVersion2 ? Call.of(request) : Call.of(request).withVersion(PRODUCE),
-                    TIMEOUT);
+            var call = isVersion2 ? Call.of(request) : Call.of(request).withVersion(PRODUCE);
+            var response = kafka.send(Objects.requireNonNull(leaders.get(target)), call, TIMEOUT);
             var result =
                     response.responses().iterator().next().partitionResponses().getFirst();
             return Failure.Refused.of(
@@ -307,14 +305,12 @@ public final class TransactionalProducer {
     /// Ends the current transaction, if there is one.
     public void end(boolean isCommitted) throws IOException, InterruptedException {
         if (group == null) return;
-        var response = coordinator.send(
-                kafka,
-                inVersion(Call.of(new EndTxnRequestData()
-                        .setTransactionalId(id)
-                        .setProducerId(producerId)
-                        .setProducerEpoch(epoch)
-                        .setCommitted(isCommitted))),
-                each -> Errors.forCode(each.errorCode()));
+        var request = new EndTxnRequestData()
+                .setTransactionalId(id)
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setCommitted(isCommitted);
+        var response = coordinator.send(kafka, inVersion(Call.of(request)), each -> Errors.forCode(each.errorCode()));
         check(Errors.forCode(response.errorCode()));
         group = null;
         added.clear();

@@ -24,13 +24,8 @@ public record QueueDescription(
     }
 
     QueueDescription withDelayed(@Nullable Long delayed) {
-        return new QueueDescription(
-                name,
-                deadLetterTopic,
-                settings,
-                workers,
-                partitions,
-                QueueCounts.of(partitions, delayed, counts.dead()));
+        var newCounts = QueueCounts.of(partitions, delayed, counts.dead());
+        return new QueueDescription(name, deadLetterTopic, settings, workers, partitions, newCounts);
     }
 
     /// The topics and views that the queue reads.

@@ -12,12 +12,10 @@ import org.jspecify.annotations.Nullable;
 public record QueueDocuments(FieldNames names, long nowMs) {
 
     public Map<String, @Nullable Object> listing(QueueQueries.Listing listing) {
+        var queues =
+                listing.queues().stream().map(queue -> summary(queue).values()).toList();
         return names.object()
-                .put(
-                        "queues",
-                        listing.queues().stream()
-                                .map(queue -> summary(queue).values())
-                                .toList())
+                .put("queues", queues)
                 .put("silent_nodes", listing.silentNodes())
                 .values();
     }

@@ -48,11 +48,8 @@ final class QueueLimits {
                 throw outOfRange(
                         "the lock time is between a second and 12 hours, not %d ms".formatted(lockMs),
                         "a worker that needs longer renews its lock");
-            checkRange(
-                    kafka,
-                    group,
-                    new Value(GroupSettings.SHARE_LOCK_MS, lockMs, USUAL_LOCK_MS),
-                    "the lock time is %d ms".formatted(lockMs));
+            var lockTime = new Value(GroupSettings.SHARE_LOCK_MS, lockMs, USUAL_LOCK_MS);
+            checkRange(kafka, group, lockTime, "the lock time is %d ms".formatted(lockMs));
         }
         var backoffMs = wanted.backoffMs() != null ? wanted.backoffMs() : group.number(GroupSettings.SHARE_BACKOFF);
         var maxBackoffMs = wanted.maxBackoffMs();
@@ -67,11 +64,8 @@ final class QueueLimits {
     private static void checkRange(RequestSender kafka, ResourceConfig group, Value value, String what)
             throws IOException, InterruptedException {
         var setting = value.key().name();
-        var response = new ChangeSettings(
-                        group.kind(),
-                        group.name(),
-                        Map.of(setting, Long.toString(value.wanted()), GroupSettings.SHARE_BACKOFF.name(), "0"))
-                .send(kafka, true);
+        var changes = Map.of(setting, Long.toString(value.wanted()), GroupSettings.SHARE_BACKOFF.name(), "0");
+        var response = new ChangeSettings(group.kind(), group.name(), changes).send(kafka, true);
         if (response.errorCode() != Errors.INVALID_CONFIG.code()) return;
         var range = GroupSettingRanges.ALL.stream()
                 .filter(each -> each.setting().equals(setting))

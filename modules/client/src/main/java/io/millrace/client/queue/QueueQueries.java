@@ -111,10 +111,8 @@ public final class QueueQueries {
         var topics = new ArrayList<ResourceConfig>();
         for (var topic : parts.topics()) topics.add(ResourceConfig.ofTopic(kafka, topic));
         var deadLetters = DeadLetterTopic.find(kafka, parts);
-        var settings = QueueSettings.of(
-                parts.config(),
-                topics.size() == 1 ? sourceOf(topics.getFirst()) : ResourceConfig.NONE,
-                deadLetters.retentionMs());
+        var topicConfig = topics.size() == 1 ? sourceOf(topics.getFirst()) : ResourceConfig.NONE;
+        var settings = QueueSettings.of(parts.config(), topicConfig, deadLetters.retentionMs());
         var partitions = partitions(parts);
         var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
         return new QueueDescription(name, deadLetters.name(), settings, parts.workers(), partitions, counts);
@@ -145,12 +143,8 @@ public final class QueueQueries {
                 parts.config(), config, DeadLetterTopic.find(kafka, parts).retentionMs());
         if (!parts.hasMade(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
         var partitions = TopicMetadata.require(kafka, name).partitions();
-        return Optional.of(new NewQueue(
-                name,
-                null,
-                partitions.size(),
-                partitions.getFirst().replicaNodes().size(),
-                settings));
+        int replicas = partitions.getFirst().replicaNodes().size();
+        return Optional.of(new NewQueue(name, null, partitions.size(), replicas, settings));
     }
 
     /// Whether a queue cannot make the topic of its name its own, because other clients may have read it first.

@@ -144,10 +144,8 @@ public final class NewRecords {
                         .setPartitionMaxBytes(1)));
         if (byTopic.isEmpty()) waiters.remove(leader);
         long rounds = 1L + ofLeader.size() / PARTITIONS_PER_ROUND;
-        var request = new FetchRequestData()
-                .setMaxWaitMs((int) ROUND.multipliedBy(rounds).toMillis())
-                .setMinBytes(1)
-                .setMaxBytes(1);
+        int waitMs = (int) ROUND.multipliedBy(rounds).toMillis();
+        var request = new FetchRequestData().setMaxWaitMs(waitMs).setMinBytes(1).setMaxBytes(1);
         byTopic.forEach((topic, partitions) ->
                 request.topics().add(new FetchTopic().setTopic(topic).setPartitions(partitions)));
         return request;

@@ -72,12 +72,9 @@ public final class Tokens {
     public static Token create(RequestSender kafka, long lifetimeMs) throws IOException, InterruptedException {
         var token = kafka.send(Call.of(new CreateDelegationTokenRequestData().setMaxLifetimeMs(lifetimeMs)));
         check(token.errorCode());
+        var secret = Base64.getEncoder().encodeToString(token.hmac());
         return new Token(
-                token.tokenId(),
-                token.principalName(),
-                Base64.getEncoder().encodeToString(token.hmac()),
-                token.expiryTimestampMs(),
-                token.maxTimestampMs());
+                token.tokenId(), token.principalName(), secret, token.expiryTimestampMs(), token.maxTimestampMs());
     }
 
     /// The tokens that the user may see.

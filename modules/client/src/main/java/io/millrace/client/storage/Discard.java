@@ -79,9 +79,7 @@ public final class Discard {
     }
 
     private static ClientException unchecked(String reason) {
-        return ClientException.refused(
-                Errors.LEADER_NOT_AVAILABLE,
-                Optional.of("not all partitions could be checked, because " + reason + "; try again"),
-                "the object store");
+        var detail = Optional.of("not all partitions could be checked, because " + reason + "; try again");
+        return ClientException.refused(Errors.LEADER_NOT_AVAILABLE, detail, "the object store");
     }
 }

@@ -51,13 +51,6 @@ public final class OffsetLookup {
         return find(kafka, topic, partitions, timestamp, IsolationLevel.READ_COMMITTED, true);
     }
 
-    /// The end of each partition. With `READ_UNCOMMITTED`, it is after the messages of open transactions.
-    public static Map<Integer, Long> ends(
-            RequestSender kafka, String topic, Collection<Integer> partitions, IsolationLevel isolation)
-            throws IOException, InterruptedException {
-        return find(kafka, topic, partitions, LATEST, isolation, false);
-    }
-
     static Map<Integer, Long> find(
             RequestSender kafka,
             String topic,

@@ -47,10 +47,7 @@ public record ViewDefinition(String source, String filter) {
 
     /// The topic to create for this view.
     public TopicSpec named(String name) {
-        return new TopicSpec(
-                name,
-                null,
-                null,
-                new TreeMap<>(Map.of(ViewSettings.SOURCE.name(), source, ViewSettings.FILTER.name(), filter)));
+        var settings = new TreeMap<>(Map.of(ViewSettings.SOURCE.name(), source, ViewSettings.FILTER.name(), filter));
+        return new TopicSpec(name, null, null, settings);
     }
 }

@@ -145,13 +145,9 @@ final class ClientCauses {
                     "An administrator sees which topic it is:",
                     listCommand(client)));
         if (!REFUSALS.contains(code)) return Optional.empty();
+        var message = error.message().isEmpty() ? code.message() : error.message();
         var summary = "A %s request of client %s was refused %s ago with %s: %s"
-                .formatted(
-                        error.kind().api(),
-                        Phrases.client(client),
-                        age,
-                        code,
-                        error.message().isEmpty() ? code.message() : error.message());
+                .formatted(error.kind().api(), Phrases.client(client), age, code, message);
         return Optional.of(
                 code == Errors.MESSAGE_TOO_LARGE
                         ? new Cause(

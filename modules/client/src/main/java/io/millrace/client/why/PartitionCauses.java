@@ -162,14 +162,11 @@ final class PartitionCauses {
 
     /// @param sample the next records of the partition; none if the user may not read them
     static Cause ofHotPartition(Backlog hot, List<Backlog> ofTopic, List<StoredMessage> sample) {
+        long percent = 100
+                * hot.lastHour()
+                / ofTopic.stream().mapToLong(Backlog::lastHour).sum();
         var summary = "Partition %d of %s has got %d%% of the last hour's records, and has %s waiting."
-                .formatted(
-                        hot.partition(),
-                        hot.topic(),
-                        100
-                                * hot.lastHour()
-                                / ofTopic.stream().mapToLong(Backlog::lastHour).sum(),
-                        Phrases.count(hot.lag(), "record"));
+                .formatted(hot.partition(), hot.topic(), percent, Phrases.count(hot.lag(), "record"));
         var keys = new HashMap<ByteBuffer, Integer>();
         for (var message : sample) if (message.key() != null) keys.merge(message.key(), 1, Integer::sum);
         var top = keys.entrySet().stream()

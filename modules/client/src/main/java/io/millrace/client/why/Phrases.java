@@ -28,10 +28,8 @@ final class Phrases {
     static String numbered(String noun, Stream<Integer> numbers) {
         var all = numbers.distinct().sorted().map(String::valueOf).toList();
         var listed = String.join(", ", all.subList(0, Math.min(MAX_LISTED, all.size())));
-        return noun
-                + (all.size() == 1 ? " " : "s ")
-                + listed
-                + (all.size() > MAX_LISTED ? " and %d more".formatted(all.size() - MAX_LISTED) : "");
+        var rest = all.size() > MAX_LISTED ? " and %d more".formatted(all.size() - MAX_LISTED) : "";
+        return noun + (all.size() == 1 ? " " : "s ") + listed + (rest);
     }
 
     /// Such as `worker-1 at 10.0.0.7`.

@@ -116,10 +116,8 @@ final class ClassicProtocolAdapter {
         var after = ConsumerHeartbeatRules.updateMember(update, before, metadata, owned);
         update.startSession(after);
         var group = update.group().id();
-        update.setTimer(
-                TimerKeys.memberSync(group, after.id()),
-                options.rebalanceTimeoutMs(),
-                new SessionTimeout(group, after.id()));
+        var timer = TimerKeys.memberSync(group, after.id());
+        update.setTimer(timer, options.rebalanceTimeoutMs(), new SessionTimeout(group, after.id()));
         update.reply(
                 join.token(),
                 new Joined(
@@ -154,10 +152,8 @@ final class ClassicProtocolAdapter {
         }
         update.cancelTimer(TimerKeys.memberSync(group.id(), member.id()));
         update.startSession(member);
-        var assignment = ProtocolMigrationRules.encodeAssignment(
-                context.cluster(),
-                classic,
-                member.currentAssignment().assigned().partitions());
+        var assigned = member.currentAssignment().assigned().partitions();
+        var assignment = ProtocolMigrationRules.encodeAssignment(context.cluster(), classic, assigned);
         update.reply(sync.token(), new Synced(ClassicGroupMetadata.CONSUMER_PROTOCOL_TYPE, protocol, assignment));
         return update.decision();
     }
@@ -196,9 +192,7 @@ final class ClassicProtocolAdapter {
         var group = update.group().id();
         if (update.group().isRejoinRequested(member.id())) return;
         update.addEphemeral(new RejoinRequested(group, member.id(), true));
-        update.setTimer(
-                TimerKeys.memberRejoin(group, member.id()),
-                member.metadata().rebalanceTimeoutMs(),
-                new SessionTimeout(group, member.id()));
+        var timer = TimerKeys.memberRejoin(group, member.id());
+        update.setTimer(timer, member.metadata().rebalanceTimeoutMs(), new SessionTimeout(group, member.id()));
     }
 }

@@ -62,12 +62,8 @@ public record ShareState(
                 .sorted(Comparator.comparingInt(StateBatch::deliveryCount))
                 .toList();
         long skippedEnd = (other.startOffset > startOffset ? other : this).progress.skippedEnd();
-        return after(
-                        leaderEpoch,
-                        other.startOffset,
-                        UNKNOWN_COUNT,
-                        all,
-                        new Progress(other.progress.finished(), skippedEnd))
+        var newProgress = new Progress(other.progress.finished(), skippedEnd);
+        return after(leaderEpoch, other.startOffset, UNKNOWN_COUNT, all, newProgress)
                 .counted();
     }
 

@@ -87,13 +87,13 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
             case Read read -> read(read, nowMs);
             case ReadSummary summary -> {
                 var current = states.get(summary.partition());
-                yield reply(summary.token(), new Found(current == null ? MISSING : current.state()));
+                yield Decision.reply(summary.token(), new Found(current == null ? MISSING : current.state()));
             }
             case Write write -> write(write, nowMs);
             case Delete(long token, var partition) ->
                 states.containsKey(partition)
                         ? changeTo(new Deleted(partition), token, new Done())
-                        : reply(token, new Done());
+                        : Decision.reply(token, new Done());
             case Loaded _ -> new Decision<>(List.of(), List.of(LogPruningRules.nextCheck(config)));
             case CheckLog _ -> LogPruningRules.inspect(states);
             case LogInspected inspected ->
@@ -119,7 +119,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
                     ? refuse(initialize.token(), Errors.POLICY_VIOLATION)
                     : changeTo(new Snapshot(partition, 0, initial, nowMs, nowMs), initialize.token(), new Done());
         }
-        if (stored.state().equals(initial)) return reply(initialize.token(), new Done());
+        if (stored.state().equals(initial)) return Decision.reply(initialize.token(), new Done());
         if (stored.state().epoch() >= initialize.epoch()) return refuse(initialize.token(), Errors.FENCED_STATE_EPOCH);
         var snapshot = new Snapshot(partition, stored.snapshotEpoch() + 1, initial, stored.createdMs(), nowMs);
         return changeTo(snapshot, initialize.token(), new Done());
@@ -138,7 +138,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         if (stored == null || read.leaderEpoch() < 0) return refuse(read.token(), Errors.INVALID_REQUEST);
         var state = stored.state();
         if (read.leaderEpoch() < state.leaderEpoch()) return refuse(read.token(), Errors.FENCED_LEADER_EPOCH);
-        if (read.leaderEpoch() == state.leaderEpoch()) return reply(read.token(), new Found(state));
+        if (read.leaderEpoch() == state.leaderEpoch()) return Decision.reply(read.token(), new Found(state));
         var update = new Update(
                 read.partition(),
                 stored.snapshotEpoch(),
@@ -189,12 +189,8 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// The record that makes this change: the update, or a snapshot of the state after it.
     private ShareRecord snapshotIfDue(StoredState stored, Update update, long nowMs) {
         if (stored.updates() < config.updatesPerSnapshot()) return update;
-        return new Snapshot(
-                update.partition(),
-                stored.snapshotEpoch() + 1,
-                after(stored.state(), update),
-                stored.createdMs(),
-                nowMs);
+        var newState = after(stored.state(), update);
+        return new Snapshot(update.partition(), stored.snapshotEpoch() + 1, newState, stored.createdMs(), nowMs);
     }
 
     /// Updates without a state are ignored. They are at the beginning of a log that was pruned on this node only
@@ -237,10 +233,9 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     private void count(SharePartition partition, int addedStates, int addedBatches) {
         batchCount += addedBatches;
         long withBatches = usedBytes + (long) addedBatches * ShareState.BATCH_BYTES;
-        usedBytes = withBatches
-                + addedStates
-                        * (STATE_BYTES
-                                + (long) Character.BYTES * partition.group().length());
+        long stateBytes =
+                STATE_BYTES + (long) Character.BYTES * partition.group().length();
+        usedBytes = withBatches + addedStates * (stateBytes);
     }
 
     /// From 100 on, new states are refused. Any thread.
@@ -258,11 +253,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         return new Decision<>(List.of(record), List.of(new Effect.Reply<>(token, response)));
     }
 
-    private static Decision<ShareCommand, ShareRecord, ShareResponse> reply(long token, ShareResponse response) {
-        return new Decision<>(List.of(), List.of(new Effect.Reply<>(token, response)));
-    }
-
     private static Decision<ShareCommand, ShareRecord, ShareResponse> refuse(long token, Errors code) {
-        return reply(token, new Refused(code));
+        return Decision.reply(token, new Refused(code));
     }
 }

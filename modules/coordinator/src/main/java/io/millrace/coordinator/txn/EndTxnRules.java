@@ -107,11 +107,8 @@ final class EndTxnRules {
         if (end.newProducerId() == TxnCommand.NO_PRODUCER_ID)
             return TxnDecisions.reply(end.token(), new NeedsProducerId());
         var renewed = current.withIdentity(identity.renewed(end.newProducerId()), nowMs);
-        return TxnDecisions.changeTo(
-                renewed,
-                nowMs,
-                end.token(),
-                new ProducerReady(renewed.identity().current()));
+        var ready = new ProducerReady(renewed.identity().current());
+        return TxnDecisions.changeTo(renewed, nowMs, end.token(), ready);
     }
 
     /// The transaction timed out: abort it as if by EndTxn. The producer cannot write to it any more. When it

@@ -60,13 +60,9 @@ public record TransactionMetadata(
         var all = new TreeSet<>(partitions);
         all.addAll(added);
         boolean isOpen = state == TxnState.ONGOING;
+        var newTimes = isOpen ? times.updatedAt(nowMs) : times.startedAt(nowMs);
         return new TransactionMetadata(
-                id,
-                ProducerIdentity.of(identity.current()),
-                TxnState.ONGOING,
-                all,
-                isOpen ? times.updatedAt(nowMs) : times.startedAt(nowMs),
-                newVersion);
+                id, ProducerIdentity.of(identity.current()), TxnState.ONGOING, all, newTimes, newVersion);
     }
 
     /// Commits or aborts. Without partitions the transaction is complete at once.

@@ -27,8 +27,4 @@ public record TxnCoordinatorConfig(
     public static TxnCoordinatorConfig defaults() {
         return new TxnCoordinatorConfig(900_000, 7L * 24 * 60 * 60 * 1000, 3_600_000, 100_000);
     }
-
-    public TxnCoordinatorConfig withFirstEpoch(short epoch) {
-        return new TxnCoordinatorConfig(maxTimeoutMs, expireAfterMs, checkEveryMs, maxIds, epoch);
-    }
 }

@@ -113,11 +113,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         Set<String> none = Set.of();
         var decoder = codecs.decoder();
         routes.add("GET", ApiDescription.NAME, none, ApiDescription::get);
-        routes.add(
-                "POST",
-                "topics/{topic}/messages",
-                ProduceRoute.PARAMETERS,
-                needingLeaders(new ProduceRoute(codecs.encoder())));
+        var produce = needingLeaders(new ProduceRoute(codecs.encoder()));
+        routes.add("POST", "topics/{topic}/messages", ProduceRoute.PARAMETERS, produce);
         var readRoute = needingLeaders(new ReadRoute(newRecords, members, decoder));
         routes.add("GET", "topics/{topic}/messages", ReadRoute.PARAMETERS, readRoute);
         routes.add("GET", "topics/{topic}/search", SearchRoute.PARAMETERS, new SearchRoute(newRecords, decoder));
@@ -143,16 +140,10 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                 Set.of("topic", "partition", "dry_run"),
                 GroupOffsetRoutes::delete);
         routes.add("POST", "consumer-groups/{group}/offsets/reset", DryRun.PARAMETERS, OffsetReset::handle);
-        routes.add(
-                "POST",
-                "consumer-groups/{group}/transactions",
-                TransactionRoute.PARAMETERS,
-                needingLeaders(new TransactionRoute(codecs.encoder())));
-        routes.add(
-                "POST",
-                "share-groups/{group}/receive",
-                MessageDecoding.PARAMETERS,
-                needingLeaders(new ReceiveRoute(shares, decoder)));
+        var transact = needingLeaders(new TransactionRoute(codecs.encoder()));
+        routes.add("POST", "consumer-groups/{group}/transactions", TransactionRoute.PARAMETERS, transact);
+        var receive = needingLeaders(new ReceiveRoute(shares, decoder));
+        routes.add("POST", "share-groups/{group}/receive", MessageDecoding.PARAMETERS, receive);
         for (var kind : AcknowledgeRoute.Kind.values())
             routes.add(
                     "POST",

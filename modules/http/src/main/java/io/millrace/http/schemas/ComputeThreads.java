@@ -19,13 +19,9 @@ final class ComputeThreads {
     private final ExecutorService threads;
 
     ComputeThreads(String name) {
+        var factory = Thread.ofPlatform().daemon().name(name + "-", 0).factory();
         var pool = new ThreadPoolExecutor(
-                MAX_THREADS,
-                MAX_THREADS,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name(name + "-", 0).factory());
+                MAX_THREADS, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);
         threads = pool;
     }

@@ -148,12 +148,9 @@ public final class SchemaApi {
         String path = uri.getRawPath();
         String query = uri.getRawQuery();
         String type = exchange.getRequestHeaders().getFirst("Content-Type");
+        var relativePath = path.startsWith(PREFIX) ? path.substring(PREFIX.length()) : path;
         var request = new RegistryRequest(
-                methodOf(exchange),
-                path.startsWith(PREFIX) ? path.substring(PREFIX.length()) : path,
-                query == null ? "" : query,
-                type == null ? "" : type,
-                text(body));
+                methodOf(exchange), relativePath, query == null ? "" : query, type == null ? "" : type, text(body));
         var access = SchemaRights.of(rules, session);
         if (!permits.tryAcquire(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) return busy();
         try {

@@ -40,11 +40,8 @@ record SchemaRights(AccessRules rules, KafkaSession session, Client client) impl
 
     @Override
     public boolean deniesReading(String subject) {
-        return decide(
-                        Operation.DESCRIBE,
-                        ResourceType.TOPIC,
-                        topicOf(SubjectName.parse(subject).name()))
-                .isDenial();
+        var topic = topicOf(SubjectName.parse(subject).name());
+        return decide(Operation.DESCRIBE, ResourceType.TOPIC, topic).isDenial();
     }
 
     boolean mayWrite(String topic) {

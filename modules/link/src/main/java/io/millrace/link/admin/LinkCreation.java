@@ -55,10 +55,8 @@ record LinkCreation(LocalCluster cluster, Sources sources, LinkDuties duties) {
     Promise<LinkAnswer> check(String name, LinkSpec spec, SourceConfig config) {
         var problem = LinkValidation.check(name, spec, config);
         if (!problem.isEmpty()) return Answers.invalid(problem);
-        return withStarts(
-                new Link(cluster.newId(), name, spec, new Link.Source("", "")),
-                config,
-                draft -> LinkCheck.run(cluster, draft, () -> open(draft, config)));
+        var unsaved = new Link(cluster.newId(), name, spec, new Link.Source("", ""));
+        return withStarts(unsaved, config, draft -> LinkCheck.run(cluster, draft, () -> open(draft, config)));
     }
 
     private Promise<LinkAnswer> withStarts(Link draft, SourceConfig config, Function<Link, Promise<LinkAnswer>> next) {
@@ -78,11 +76,8 @@ record LinkCreation(LocalCluster cluster, Sources sources, LinkDuties duties) {
         var spec = draft.spec();
         return plan(draft, request.config()).flatMap(answer -> {
             if (!(answer instanceof LinkAnswer.Plan plan) || request.isDryRun()) return Promise.completed(answer);
-            var link = draft.with(
-                    spec,
-                    new Link.Source(
-                            plan.sourceClusterId(),
-                            sources.secrets().seal(request.config(), draft.id(), cluster.newId())));
+            var sealedConfig = sources.secrets().seal(request.config(), draft.id(), cluster.newId());
+            var link = draft.with(spec, new Link.Source(plan.sourceClusterId(), sealedConfig));
             return Answers.after(
                     cluster.submit(new LinkCommand.CreateLink(link)),
                     () -> spec.isBridge() ? Promise.completed(answer) : awaitMirrors(plan, MAX_POLLS));

@@ -109,11 +109,9 @@ final class Reversal {
                     "this cluster has taken it over since, so reverse it in the other cluster"));
         } else {
             forward = snapshot.report().links().get(theirs.mirror().link());
+            int generation = theirs.mirror().origin().generation() + 1;
             var origin = new Mirror.Origin(
-                    topic.name(),
-                    topic.id(),
-                    List.of(snapshot.metadata().clusterId()),
-                    theirs.mirror().origin().generation() + 1);
+                    topic.name(), topic.id(), List.of(snapshot.metadata().clusterId()), generation);
             reversed.add(new LinkCommand.ReversedTopic(local.id(), origin, theirs.forks()));
             items.add(
                     PlanItem.copied(

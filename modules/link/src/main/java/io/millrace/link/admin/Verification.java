@@ -50,10 +50,8 @@ final class Verification {
     Task<LinkAnswer> step(long offset) {
         return PartitionRequests.range(cluster, here)
                 .then(local -> source.metadata(List.of(mirror.origin().topic())).then(metadata -> {
-                    var fork = cluster.image()
-                            .links()
-                            .partition(new PartitionId(mirror.id(), here.index()))
-                            .fork();
+                    var id = new PartitionId(mirror.id(), here.index());
+                    var fork = cluster.image().links().partition(id).fork();
                     long end = fork == null ? local.end() : Math.min(fork.offset(), local.end());
                     var wanted = new OffsetRange(Math.min(Math.max(offset, local.first()), end), end);
 
@@ -80,11 +78,10 @@ final class Verification {
                     if (own.isOutOfRange() || other.isOutOfRange()) return answer(first + 1, wanted.end());
                     if (own.batches().isEmpty() || other.batches().isEmpty())
                         return Task.failed("offset %d of %s cannot be read now: try again".formatted(first, here));
-                    long next = Math.min(
-                            wanted.end(),
-                            Math.min(
-                                    own.batches().getLast().endOffset(),
-                                    other.batches().getLast().endOffset()));
+                    long commonEnd = Math.min(
+                            own.batches().getLast().endOffset(),
+                            other.batches().getLast().endOffset());
+                    long next = Math.min(wanted.end(), commonEnd);
                     compareBatches(byOffset(own.batches(), next), byOffset(other.batches(), next));
                     return answer(Math.max(next, first + 1), wanted.end());
                 }));

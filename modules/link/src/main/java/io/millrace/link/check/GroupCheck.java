@@ -92,10 +92,7 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
 
     private static Difference difference(ListedGroup group, String reason) {
         var name = SourceText.excerpt(group.name());
-        return new Difference(
-                Difference.Kind.GROUP,
-                name,
-                "group %s %s".formatted(name, reason),
-                "if it was only tried out here, type `millrace group delete %s`".formatted(name));
+        var remedy = "if it was only tried out here, type `millrace group delete %s`".formatted(name);
+        return new Difference(Difference.Kind.GROUP, name, "group %s %s".formatted(name, reason), remedy);
     }
 }

@@ -91,11 +91,8 @@ public final class LinkCheck {
     }
 
     static Difference of(Difference.Kind kind, Trouble trouble) {
-        return new Difference(
-                kind,
-                "",
-                trouble.reason(),
-                trouble.remedy().isEmpty() ? "the link goes on by itself when that is fixed" : trouble.remedy());
+        var remedy = trouble.remedy().isEmpty() ? "the link goes on by itself when that is fixed" : trouble.remedy();
+        return new Difference(kind, "", trouble.reason(), remedy);
     }
 
     private static List<Difference> shortened(List<Difference> all) {

@@ -29,12 +29,11 @@ record ShareGroupCheck(LocalCluster cluster, SourceCluster source, Link link, Se
                 .then(own -> GroupRequests.list(source).then(theirs -> {
                     var copied =
                             own.stream().map(GroupRequests.ListedGroup::name).collect(Collectors.toSet());
-                    return Task.flatCollect(
-                            theirs.stream()
-                                    .filter(group -> group.isShareGroup()
-                                            && link.spec().groups().matches(group.name()))
-                                    .toList(),
-                            group -> check(group, copied.contains(group.name())));
+                    var shareGroups = theirs.stream()
+                            .filter(group ->
+                                    group.isShareGroup() && link.spec().groups().matches(group.name()))
+                            .toList();
+                    return Task.flatCollect(shareGroups, group -> check(group, copied.contains(group.name())));
                 }));
     }
 

@@ -23,13 +23,9 @@ public record GroupOffset(
 
     /// The same position in another topic, but no further than `end`.
     public GroupOffset in(String topic, long end) {
+        var renamed = new TopicPartition(topic, partition.partition());
         return new GroupOffset(
-                new TopicPartition(topic, partition.partition()),
-                Math.min(offset, end),
-                metadata,
-                isOwn,
-                skippedEnd,
-                state == null ? null : state.before(end));
+                renamed, Math.min(offset, end), metadata, isOwn, skippedEnd, state == null ? null : state.before(end));
     }
 
     /// One past the last record that the group is known to have got.

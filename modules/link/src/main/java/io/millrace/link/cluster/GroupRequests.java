@@ -85,11 +85,8 @@ public final class GroupRequests {
 
     public static Task<Boolean> hasMembers(Brokers brokers, ListedGroup group) {
         if (!group.state().isEmpty()) return Task.of(isActive(group));
-        var call = Call.of(
-                new DescribeGroupsRequestData().setGroups(List.of(group.name())),
-                0,
-                5,
-                DescribeGroupsResponseData.class);
+        var request = new DescribeGroupsRequestData().setGroups(List.of(group.name()));
+        var call = Call.of(request, 0, 5, DescribeGroupsResponseData.class);
         return brokers.send(group.coordinator(), call).then(response -> {
             for (var found : response.groups()) if (found.errorCode() != 0) return failed(group, found.errorCode());
             // DescribeGroups calls every group dead that is not a classic group.

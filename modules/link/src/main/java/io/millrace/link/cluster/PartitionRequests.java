@@ -214,13 +214,12 @@ public final class PartitionRequests {
     /// does before 2.3.
     public static Task<EpochEnd> endOfEpoch(Brokers brokers, PartitionAddress address, int epoch) {
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
+        var wanted = new OffsetForLeaderPartition()
+                .setPartition(address.index())
+                .setCurrentLeaderEpoch(address.leaderEpoch())
+                .setLeaderEpoch(epoch);
         request.topics()
-                .add(new OffsetForLeaderTopic()
-                        .setTopic(address.topic())
-                        .setPartitions(List.of(new OffsetForLeaderPartition()
-                                .setPartition(address.index())
-                                .setCurrentLeaderEpoch(address.leaderEpoch())
-                                .setLeaderEpoch(epoch))));
+                .add(new OffsetForLeaderTopic().setTopic(address.topic()).setPartitions(List.of(wanted)));
         var call = Call.of(request, 2, 4, OffsetForLeaderEpochResponseData.class);
         return brokers.send(address.leader(), call).then(response -> {
             var end = response.topics().stream()

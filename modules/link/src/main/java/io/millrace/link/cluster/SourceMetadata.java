@@ -40,14 +40,8 @@ public record SourceMetadata(String clusterId, SortedMap<String, SourceTopic> to
                     && IntStream.range(0, partitions.size())
                             .allMatch(index -> partitions.get(index).index() == index);
             if (code == Errors.NONE && !isComplete) code = Errors.LEADER_NOT_AVAILABLE;
-            topics.put(
-                    topic.name(),
-                    new SourceTopic(
-                            topic.name(),
-                            topic.topicId(),
-                            code,
-                            topic.isInternal(),
-                            code == Errors.NONE ? partitions : List.of()));
+            List<PartitionAddress> usable = code == Errors.NONE ? partitions : List.of();
+            topics.put(topic.name(), new SourceTopic(topic.name(), topic.topicId(), code, topic.isInternal(), usable));
         }
         return new SourceMetadata(Objects.requireNonNullElse(response.clusterId(), ""), topics);
     }

@@ -215,10 +215,8 @@ final class BrokerSocket implements DialHandler {
                 && bytes.getShort(Integer.BYTES) == unsupported)
             return new ApiVersionsResponseData().setErrorCode(unsupported);
         // Copied, because the response may have views of it and may be kept.
-        return responses.decode(
-                api,
-                request.version(),
-                ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
+        var copy = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+        return responses.decode(api, request.version(), copy);
     }
 
     @Override

@@ -55,10 +55,8 @@ final class DialedConnection implements SourceConnection {
         if (isClosed) {
             failLater(pending, closedReason(), Failure.Kind.UNAVAILABLE);
         } else if (waiting.size() >= MAX_WAITING) {
-            failLater(
-                    pending,
-                    "%d requests wait for %s already".formatted(MAX_WAITING, broker),
-                    Failure.Kind.UNAVAILABLE);
+            var reason = "%d requests wait for %s already".formatted(MAX_WAITING, broker);
+            failLater(pending, reason, Failure.Kind.UNAVAILABLE);
         } else {
             // At the end of the iteration: the response may have arrived while the loop was busy.
             pending.deadline =

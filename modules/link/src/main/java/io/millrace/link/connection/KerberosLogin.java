@@ -57,10 +57,8 @@ final class KerberosLogin {
             var ticket = subject.getPrivateCredentials(KerberosTicket.class)
                     .iterator()
                     .next();
-            return new Issued<>(
-                    subject,
-                    TimeUnit.MILLISECONDS.toSeconds(
-                            ticket.getEndTime().toInstant().toEpochMilli() - clock.wallMs()));
+            long remainingMs = ticket.getEndTime().toInstant().toEpochMilli() - clock.wallMs();
+            return new Issued<>(subject, TimeUnit.MILLISECONDS.toSeconds(remainingMs));
         });
     }
 

@@ -69,10 +69,8 @@ public final class LinkSecrets {
 
     private Cipher cipher(int mode, Uuid linkId, byte[] header) throws GeneralSecurityException {
         var cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(
-                mode,
-                new SecretKeySpec(key.derive("link " + linkId), "AES"),
-                new GCMParameterSpec(TAG_BYTES * Byte.SIZE, header, 1, NONCE_BYTES));
+        var parameters = new GCMParameterSpec(TAG_BYTES * Byte.SIZE, header, 1, NONCE_BYTES);
+        cipher.init(mode, new SecretKeySpec(key.derive("link " + linkId), "AES"), parameters);
         return cipher;
     }
 

@@ -53,14 +53,10 @@ record SourceEnds(
     }
 
     private SourceEnds only(boolean areFenced) {
-        return new SourceEnds(
-                cluster,
-                source,
-                link,
-                snapshot,
-                mirrors.stream()
-                        .filter(mirror -> canBeFenced(mirror) == areFenced)
-                        .toList());
+        var selected = mirrors.stream()
+                .filter(mirror -> canBeFenced(mirror) == areFenced)
+                .toList();
+        return new SourceEnds(cluster, source, link, snapshot, selected);
     }
 
     private Task<Map<PartitionId, Long>> fence() {

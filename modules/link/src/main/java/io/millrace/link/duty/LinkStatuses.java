@@ -154,14 +154,9 @@ public final class LinkStatuses {
                 copy.lag() == null || trouble != null ? PartitionStatus.State.WAITING : PartitionStatus.State.COPYING;
         if (link.isPaused() && !topic.state().isDetached()) state = PartitionStatus.State.PAUSED;
         if (trouble != null && !trouble.remedy().isEmpty()) state = PartitionStatus.State.STOPPED;
+        long committedEnd = leader == null ? -1 : leader.committedEnd();
         return new PartitionStatus(
-                state,
-                leader == null ? -1 : leader.committedEnd(),
-                copy.sourceEnd(),
-                copy.contactMs(),
-                copy.lag(),
-                trouble,
-                List.of());
+                state, committedEnd, copy.sourceEnd(), copy.contactMs(), copy.lag(), trouble, List.of());
     }
 
     private @Nullable Trouble trouble(MirroredTopic topic, MirrorPartition stored, @Nullable ReplicaReport leader) {

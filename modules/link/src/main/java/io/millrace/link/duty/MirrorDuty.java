@@ -92,10 +92,8 @@ final class MirrorDuty implements Duty {
                 source.doubtMetadata();
                 return MIN_PAUSE;
             }
-            return Duration.ofNanos(Math.clamp(
-                    PAUSE_FACTOR * (cluster.clock().monotonicNs() - startNs),
-                    MIN_PAUSE.toNanos(),
-                    MAX_PAUSE.toNanos()));
+            long pauseNs = PAUSE_FACTOR * (cluster.clock().monotonicNs() - startNs);
+            return Duration.ofNanos(Math.clamp(pauseNs, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos()));
         });
     }
 

@@ -95,11 +95,10 @@ final class Forwarding implements MirrorLog.Forwarder {
     public Promise<AppendResult> forward(RecordBatch batch, AppendOptions options, Runnable release) {
         var added = new Pending(batch);
         long timeoutMs = Math.clamp(options.timeoutMs(), 1_000, TIMEOUT.toMillis());
+        long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         var timer = mirror.cluster()
                 .loop()
-                .schedule(
-                        TimeUnit.MILLISECONDS.toNanos(timeoutMs),
-                        () -> refuseAll("the records have not come back from the source in time"));
+                .schedule(timeoutNs, () -> refuseAll("the records have not come back from the source in time"));
         added.result.thenAccept(_ -> {
             timer.cancel();
             pending.remove(added);

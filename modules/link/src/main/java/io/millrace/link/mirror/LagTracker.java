@@ -76,11 +76,8 @@ final class LagTracker {
         long records = latest.end() - committedEnd;
         if (nowNs - latest.timeNs() > (records > 0 ? MAX_BUSY_SILENCE_NS : MAX_IDLE_SILENCE_NS)) return null;
         if (records <= 0) return Lag.NONE;
-        return new Lag(
-                records,
-                Math.max(
-                        1,
-                        reached == null ? lastRecordAgeMs : TimeUnit.NANOSECONDS.toMillis(nowNs - reached.timeNs())));
+        long ageMs = reached == null ? lastRecordAgeMs : TimeUnit.NANOSECONDS.toMillis(nowNs - reached.timeNs());
+        return new Lag(records, Math.max(1, ageMs));
     }
 
     /// See [MirrorPartition#currentAtMs].

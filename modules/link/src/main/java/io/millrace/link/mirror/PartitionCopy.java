@@ -256,11 +256,8 @@ final class PartitionCopy {
         }
         failures = 0;
         trouble = null;
-        lag.onAnswer(
-                sourceEnd,
-                mirror.partition().highWatermark(),
-                nowNs(),
-                mirror.cluster().clock().wallMs());
+        long highWatermark = mirror.partition().highWatermark();
+        lag.onAnswer(sourceEnd, highWatermark, nowNs(), mirror.cluster().clock().wallMs());
         if (sourceEnd == position.offset() && mirror.partition().logEndOffset() < sourceEnd)
             Fillers.fillUpTo(mirror, sourceEnd);
     }
@@ -282,10 +279,8 @@ final class PartitionCopy {
             onRefused(position, stop);
             return false;
         }
-        sourceStart = Math.clamp(
-                answer.logStartOffset(),
-                0,
-                Math.max(position.offset(), mirror.partition().logEndOffset()));
+        long localEnd = Math.max(position.offset(), mirror.partition().logEndOffset());
+        sourceStart = Math.clamp(answer.logStartOffset(), 0, localEnd);
         sourceEnd = Math.min(answer.highWatermark(), FetchedBatches.MAX_OFFSET);
         return true;
     }

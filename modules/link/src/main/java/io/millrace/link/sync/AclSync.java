@@ -96,10 +96,8 @@ public final class AclSync {
                     for (var resource : response.resources()) {
                         var type = ResourceType.of(resource.resourceType()).orElse(null);
                         if (type == null || resource.resourceName().isEmpty()) continue;
-                        var theirs = new ResourcePattern(
-                                type,
-                                resource.resourceName(),
-                                resource.patternType() == AclFilter.Names.PREFIXED.code());
+                        boolean isPrefix = resource.patternType() == AclFilter.Names.PREFIXED.code();
+                        var theirs = new ResourcePattern(type, resource.resourceName(), isPrefix);
                         for (var entry : resource.acls()) acl(theirs, entry).ifPresent(acls::add);
                     }
                     return Task.of(acls);

@@ -54,11 +54,7 @@ final class DeadLetterSync {
         if (mirror == null || !mirror.origin().mayHaveId(source.topicId()))
             return new DeadLetterSource(
                     DeadLetterSource.Kind.CLAIMED, "", renaming.toLocal(source.topic()), Uuid.ZERO_UUID, "");
-        return new DeadLetterSource(
-                source.kind(),
-                source.group(),
-                mirror.name(),
-                mirror.id(),
-                source.view().isEmpty() ? "" : renaming.toLocal(source.view()));
+        var view = source.view().isEmpty() ? "" : renaming.toLocal(source.view());
+        return new DeadLetterSource(source.kind(), source.group(), mirror.name(), mirror.id(), view);
     }
 }

@@ -58,11 +58,8 @@ public final class OffsetLimits {
             var limits = new OffsetLimits();
             var leaders = replicas.leaders();
             for (var mirror : mirrors) {
-                limits.addTargets(
-                        cluster.image(),
-                        mirror.id(),
-                        new Renaming(mirror.origin().topic(), mirror.name()),
-                        snapshot::hasView);
+                var renaming = new Renaming(mirror.origin().topic(), mirror.name());
+                limits.addTargets(cluster.image(), mirror.id(), renaming, snapshot::hasView);
                 for (var id : mirror.partitions())
                     limits.addEnd(id, cluster.image().links(), leaders.get(id));
             }

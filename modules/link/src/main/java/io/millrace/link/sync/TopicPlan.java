@@ -122,14 +122,11 @@ public final class TopicPlan {
         } else {
             int partitions = topic.partitions().size();
             topics.put(topic.name(), new CopiedTopic(name, mirror, origin, partitions, settings));
-            items.add(PlanItem.copied(
-                    kind,
-                    topic.name(),
-                    name,
-                    isSchemas
-                            ? "with their ids; the registry here is read-only until the promotion"
-                                    + (source.hasLinks() ? ", and that of the source after it" : "")
-                            : partitions + (partitions == 1 ? " partition" : " partitions")));
+            var note = isSchemas
+                    ? "with their ids; the registry here is read-only until the promotion"
+                            + (source.hasLinks() ? ", and that of the source after it" : "")
+                    : partitions + (partitions == 1 ? " partition" : " partitions");
+            items.add(PlanItem.copied(kind, topic.name(), name, note));
             settings.dropped()
                     .forEach((setting, reason) ->
                             items.add(PlanItem.skipped(PlanItem.Kind.SETTING, topic.name() + ": " + setting, reason)));
@@ -222,11 +219,8 @@ public final class TopicPlan {
                 items.add(PlanItem.skipped(PlanItem.Kind.VIEW, sourceName, "its topic is not copied"));
             return;
         }
-        var view = new CopiedView(
-                new Renaming(topic.origin().topic(), topic.name()).toLocal(sourceName),
-                sourceName,
-                topic.name(),
-                settings.text(ViewSettings.FILTER));
+        var localName = new Renaming(topic.origin().topic(), topic.name()).toLocal(sourceName);
+        var view = new CopiedView(localName, sourceName, topic.name(), settings.text(ViewSettings.FILTER));
         boolean isCopy = image.view(view.name())
                 .filter(found -> link.owns(found.id()) || view.isSameAs(found, image))
                 .isPresent();

@@ -37,10 +37,6 @@ public record CleaningPlan(
         return segments.getLast().endOffset();
     }
 
-    long sizeBytes() {
-        return segments.stream().mapToLong(ClosedSegment::sizeBytes).sum();
-    }
-
     /// All closed segments before the last stable offset.
     public List<ClosedSegment> allSegments() {
         var all = new ArrayList<>(segments);

@@ -1,9 +1,9 @@
 package io.millrace.log.compaction;
 
+import io.millrace.model.Digests;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// Maps each record key to its last offset, for compaction. Uses a fixed amount of memory, however long the
 /// keys are. Used by one thread at a time.
@@ -42,16 +42,8 @@ public final class OffsetMap {
         slotCount = primeUpTo((int) Math.clamp((long) wanted, MIN_SLOTS, MAX_SLOTS));
         maxKeys = Math.clamp((long) (slotCount * loadFactor), 1, slotCount - 1);
         table = new long[slotCount * SLOT_LONGS];
-        digest = sha256();
+        digest = Digests.sha256();
         hash = ByteBuffer.allocate(digest.getDigestLength());
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
-        }
     }
 
     private static int primeUpTo(int number) {

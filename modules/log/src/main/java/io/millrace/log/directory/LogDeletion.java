@@ -153,10 +153,8 @@ final class LogDeletion {
             isPostponed = true;
             logDir.fileIoExecutor().runLater(RETRY_DELAY_MS, () -> rename(deletions));
         } catch (IOException e) {
-            LOG.error(
-                    "the directories of deleted partitions are removed at the next start: {}",
-                    deletions.stream().map(Deletion::name).toList(),
-                    e);
+            var names = deletions.stream().map(Deletion::name).toList();
+            LOG.error("the directories of deleted partitions are removed at the next start: {}", names, e);
         } finally {
             if (!isPostponed) for (var deletion : deletions) registry.release(deletion.name(), deletion.claim());
         }

@@ -64,11 +64,8 @@ public final class LogDirectories implements AutoCloseable {
 
     /// A node with a single log directory.
     public static LogDirectories of(LogDirectory only) {
-        return new LogDirectories(
-                new OpenLogDirectories(List.of(only)),
-                Map.of(),
-                DirectoryAssignments.empty(only.disk(), only.dir()),
-                List.of());
+        var assignments = DirectoryAssignments.empty(only.disk(), only.dir());
+        return new LogDirectories(new OpenLogDirectories(List.of(only)), Map.of(), assignments, List.of());
     }
 
     /// Opens all log directories of a node. One that this node has used before may fail; then its partitions are

@@ -70,11 +70,8 @@ final class LogDirectoriesStart {
 
     /// Why a directory could not be opened, and what to do.
     private static String describe(Path dir, IOException failure) {
-        return "%s could not be opened: %s. %s, then restart the node."
-                .formatted(
-                        dir,
-                        failure.getMessage(),
-                        failure instanceof DiskFullException ? "Free some space on its disk" : "Repair it");
+        var remedy = failure instanceof DiskFullException ? "Free some space on its disk" : "Repair it";
+        return "%s could not be opened: %s. %s, then restart the node.".formatted(dir, failure.getMessage(), remedy);
     }
 
     /// Opens a log directory, unless its disk is not mounted: then there is an empty directory, or none, and what

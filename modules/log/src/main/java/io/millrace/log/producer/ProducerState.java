@@ -76,11 +76,8 @@ final class ProducerState {
         // compaction empties only batches of completed transactions, whose markers may already be deleted
         boolean beginsTransaction = batch.isTransactional() && txnFirstOffset == NONE && batch.recordCount() > 0;
         if (beginsTransaction) txnFirstOffset = batch.baseOffset();
-        addBatch(
-                batch.lastSequence(),
-                (int) (batch.lastOffset() - batch.baseOffset()),
-                batch.lastOffset(),
-                batch.maxTimestampMs());
+        int offsetDelta = (int) (batch.lastOffset() - batch.baseOffset());
+        addBatch(batch.lastSequence(), offsetDelta, batch.lastOffset(), batch.maxTimestampMs());
     }
 
     private void addBatch(int lastSequence, int offsetDelta, long lastOffset, long timestampMs) {

@@ -2,7 +2,6 @@ package io.millrace.log.read;
 
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.PinnedFile;
-import io.millrace.log.index.BatchPosition;
 import io.millrace.log.segment.BatchCursor;
 import io.millrace.log.segment.BatchHeaders;
 import io.millrace.log.segment.Segment;
@@ -181,13 +180,13 @@ public final class ColdLookup {
             // the checksum does not cover the base offset
             boolean isBeyondSegment = batch.endOffset() > search.view().endOffset();
             if (isBeyondSegment || batch.endOffset() <= request.offset()) throw corruptBatch(cursor);
-            marks.onBatch(new PrefetchedRange.Mark(Math.min(end, batch.baseOffset()), positionOf(cursor)));
+            marks.onBatch(new PrefetchedRange.Mark(Math.min(end, batch.baseOffset()), cursor.batchPosition()));
             if (batch.endOffset() > request.endOffset()) break;
             long nextMark = Math.min(marks.nextMarkLimitBytes(), (long) from + request.lengthBytes());
             var ahead = search.skipAhead(cursor, (int) Math.min(nextMark, limit), request.endOffset());
             if (ahead != null) {
                 cursor = ahead;
-                marks.onBatch(new PrefetchedRange.Mark(ahead.header().baseOffset(), positionOf(ahead)));
+                marks.onBatch(new PrefetchedRange.Mark(ahead.header().baseOffset(), ahead.batchPosition()));
             }
             end = cursor.header().endOffset();
             endPosition = cursor.endPositionBytes();
@@ -230,12 +229,6 @@ public final class ColdLookup {
         return BatchHeaders.read(BatchCursor.headers(diskFile, from, to, segment.baseOffset()));
     }
 
-    private static BatchPosition positionOf(BatchCursor cursor) {
-        var batch = cursor.header();
-        return new BatchPosition(
-                batch.baseOffset(), batch.endOffset(), (int) cursor.positionBytes(), batch.sizeBytes());
-    }
-
     private IOException corruptBatch(DiskFile diskFile, int positionBytes) throws IOException {
         var cursor = BatchCursor.headers(diskFile, positionBytes, search.view().limitBytes(), segment.baseOffset());
         cursor.next();
@@ -243,11 +236,9 @@ public final class ColdLookup {
     }
 
     private IOException corruptBatch(BatchCursor cursor) {
-        return new IOException("%s is corrupt at position %d%s"
-                .formatted(
-                        search.view().path(),
-                        cursor.positionBytes(),
-                        cursor.problem().isEmpty() ? "" : " (" + cursor.problem() + ")"));
+        var detail = cursor.problem().isEmpty() ? "" : " (" + cursor.problem() + ")";
+        return new IOException(
+                "%s is corrupt at position %d%s".formatted(search.view().path(), cursor.positionBytes(), detail));
     }
 
     /// Reads the bytes into the page cache; returns the time afterwards. In the active segment, everything after

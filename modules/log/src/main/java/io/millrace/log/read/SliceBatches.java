@@ -15,12 +15,9 @@ public final class SliceBatches {
     SliceBatches(LogSlice slice) {
         var bytes = slice.fileSlice();
         this.startBytes = bytes.positionBytes();
-        this.cursor = BatchCursor.headers(
-                bytes.file(),
-                startBytes,
-                startBytes + bytes.remainingBytes(),
-                slice.firstOffset(),
-                slice.knownHeaders());
+        long endBytes = startBytes + bytes.remainingBytes();
+        this.cursor =
+                BatchCursor.headers(bytes.file(), startBytes, endBytes, slice.firstOffset(), slice.knownHeaders());
     }
 
     /// Moves to the next batch; false after the last one.

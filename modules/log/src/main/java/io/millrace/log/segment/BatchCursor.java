@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.disk.DiskFile;
+import io.millrace.log.index.BatchPosition;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -202,5 +203,11 @@ public final class BatchCursor {
         file.readFully(window, fromBytes);
         window.flip();
         windowPositionBytes = fromBytes;
+    }
+
+    /// The offsets, position and size of the current batch.
+    public BatchPosition batchPosition() {
+        var batch = header();
+        return new BatchPosition(batch.baseOffset(), batch.endOffset(), (int) positionBytes(), batch.sizeBytes());
     }
 }

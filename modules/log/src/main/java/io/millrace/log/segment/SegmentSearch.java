@@ -71,14 +71,8 @@ public final class SegmentSearch {
     /// closed.
     private @Nullable BatchPosition scanFor(DiskFile file, long offset) throws IOException {
         var cursor = BatchCursor.headers(file, 0, view.limitBytes(), view.baseOffset());
-        while (cursor.next()) if (cursor.header().endOffset() > offset) return positionOf(cursor);
+        while (cursor.next()) if (cursor.header().endOffset() > offset) return cursor.batchPosition();
         return null;
-    }
-
-    private static BatchPosition positionOf(BatchCursor cursor) {
-        var batch = cursor.header();
-        return new BatchPosition(
-                batch.baseOffset(), batch.endOffset(), (int) cursor.positionBytes(), batch.sizeBytes());
     }
 
     /// Null when the index is wrong or missing.
@@ -103,7 +97,7 @@ public final class SegmentSearch {
             boolean wrongEntry =
                     entry >= 0 && cursor.positionBytes() == from && batch.lastOffset() != offsetIndex.offset(entry);
             if (wrongEntry || (cursor.positionBytes() > maxPosition && offsetIndex.count() == entry + 1)) return null;
-            if (batch.endOffset() > offset) return positionOf(cursor);
+            if (batch.endOffset() > offset) return cursor.batchPosition();
         }
         return null;
     }

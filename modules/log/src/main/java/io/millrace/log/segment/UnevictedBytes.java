@@ -53,10 +53,8 @@ public final class UnevictedBytes {
         }
 
         Range with(Range other) {
-            return new Range(
-                    Math.min(fromBytes, other.fromBytes),
-                    Math.max(toBytes, other.toBytes),
-                    atNs - other.atNs < 0 ? atNs : other.atNs);
+            long earliestNs = atNs - other.atNs < 0 ? atNs : other.atNs;
+            return new Range(Math.min(fromBytes, other.fromBytes), Math.max(toBytes, other.toBytes), earliestNs);
         }
 
         /// The part between two positions, which may be empty.

@@ -65,11 +65,8 @@ final class EmptiedNodes implements BalanceRule {
         if (target.isEmpty() && source.mayReduceCopies() && isOnAllOthers(partition)) {
             var others =
                     partition.replicas().stream().filter(node -> node != source).toList();
-            return cluster.move(
-                    partition,
-                    others,
-                    MoveReason.EMPTIED_NODE,
-                    "node %d is being emptied, and all others have a copy".formatted(source.id()));
+            var explanation = "node %d is being emptied, and all others have a copy".formatted(source.id());
+            return cluster.move(partition, others, MoveReason.EMPTIED_NODE, explanation);
         }
         if (target.isEmpty()) {
             addObstacle(obstacles, partition, whyNoTarget(source, partition));

@@ -59,10 +59,8 @@ final class MissingCopies implements BalanceRule {
             replicas.add(target.get());
         }
         if (replicas.size() == kept.size()) return null;
-        before.stream()
-                .filter(PlannedNode::isLost)
-                .limit(Math.max(0, before.size() - replicas.size()))
-                .forEach(replicas::add);
+        int missing = Math.max(0, before.size() - replicas.size());
+        before.stream().filter(PlannedNode::isLost).limit(missing).forEach(replicas::add);
         return kept.size() < before.size()
                 ? cluster.move(partition, replicas, MoveReason.LOST_NODE, lostNodes(before) + " is gone")
                 : cluster.move(

@@ -4,7 +4,6 @@ import io.millrace.metadata.controller.AccessCommand.CreateAcls;
 import io.millrace.metadata.controller.AccessCommand.DeleteAcls;
 import io.millrace.metadata.controller.ControllerResponse.AclsDeleted;
 import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -32,10 +31,10 @@ final class AclRules {
         for (var created : command.acls())
             if (existing.add(created.acl())) records.add(new AclAdded(created.id(), created.acl()));
         if (existing.size() > MAX_ACLS && !records.isEmpty())
-            return ControllerResult.responseOnly(new Refused(
+            return ControllerResult.refused(
                     Errors.POLICY_VIOLATION,
                     "The cluster would have more than %d ACLs: use prefixes of names to need fewer."
-                            .formatted(MAX_ACLS)));
+                            .formatted(MAX_ACLS));
         return new ControllerResult(records, new Done());
     }
 
@@ -51,9 +50,9 @@ final class AclRules {
             deleted.addAll(found);
             selected += found.size();
             if (selected > MAX_ACLS)
-                return ControllerResult.responseOnly(new Refused(
+                return ControllerResult.refused(
                         Errors.INVALID_REQUEST,
-                        "The filters select more than %d ACLs together: send fewer filters.".formatted(MAX_ACLS)));
+                        "The filters select more than %d ACLs together: send fewer filters.".formatted(MAX_ACLS));
         }
         var records = new ArrayList<MetadataRecord>();
         acls.byId().forEach((id, acl) -> {
@@ -64,9 +63,9 @@ final class AclRules {
 
     /// Nodes of an older release would let everybody do everything.
     private static ControllerResult refusedByLevel() {
-        return ControllerResult.responseOnly(new Refused(
+        return ControllerResult.refused(
                 Errors.UNSUPPORTED_VERSION,
                 "The nodes of this cluster may run a release without access control: type 'millrace cluster upgrade' "
-                        + "first."));
+                        + "first.");
     }
 }

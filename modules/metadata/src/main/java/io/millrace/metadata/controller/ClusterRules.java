@@ -5,7 +5,6 @@ import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.ControllerResponse.ProducerIds;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
@@ -33,10 +32,10 @@ final class ClusterRules {
 
     static ControllerResult create(ClusterImage image, CreateCluster command, long nowMs) {
         if (command.clusterId().isEmpty())
-            return ControllerResult.responseOnly(new Refused(Errors.INVALID_REQUEST, "The cluster id is empty."));
+            return ControllerResult.refused(Errors.INVALID_REQUEST, "The cluster id is empty.");
         if (!image.clusterId().isEmpty())
-            return ControllerResult.responseOnly(
-                    new Refused(Errors.INVALID_REQUEST, "The cluster " + image.clusterId() + " was already created."));
+            return ControllerResult.refused(
+                    Errors.INVALID_REQUEST, "The cluster " + image.clusterId() + " was already created.");
         var level = new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.NEWEST.number());
         var created = new ClusterCreated(command.clusterId());
         return ControllerResult.done(List.of(created, level, Forks.first(image.after(List.of(created), 0), nowMs)));
@@ -57,9 +56,9 @@ final class ClusterRules {
             first = Math.max(first, ProducerIdRanges.idAt(image.clusterId(), elapsedIds));
         }
         if (first > Long.MAX_VALUE - PRODUCER_IDS_PER_BLOCK)
-            return ControllerResult.responseOnly(new Refused(
+            return ControllerResult.refused(
                     Errors.UNKNOWN_SERVER_ERROR,
-                    "Exhausted all producerIds as the next block's end producerId has exceeded the int64 type limit"));
+                    "Exhausted all producerIds as the next block's end producerId has exceeded the int64 type limit");
         records.add(new ProducerIdsAllocated(command.node(), first + PRODUCER_IDS_PER_BLOCK));
         return new ControllerResult(records, new ProducerIds(first, PRODUCER_IDS_PER_BLOCK));
     }
@@ -69,8 +68,8 @@ final class ClusterRules {
         var unknown = voters.stream().filter(id -> image.node(id).isEmpty()).findFirst();
         if (unknown.isPresent()) return ControllerResult.responseOnly(NodeRules.notRegisteredError(unknown.get()));
         if (voters.size() % 2 == 0 || new HashSet<>(voters).size() < voters.size())
-            return ControllerResult.responseOnly(new Refused(
-                    Errors.INVALID_REQUEST, "The voters must be an odd number of different nodes, not " + voters));
+            return ControllerResult.refused(
+                    Errors.INVALID_REQUEST, "The voters must be an odd number of different nodes, not " + voters);
         if (voters.equals(image.properties().voters())) return ControllerResult.responseOnly(new Done());
         return new ControllerResult(List.of(new VotersChanged(voters)), new Done());
     }

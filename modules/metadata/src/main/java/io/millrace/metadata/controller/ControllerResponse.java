@@ -7,6 +7,7 @@ import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Task;
 import io.millrace.model.access.Acl;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// The controller's response to a [ControllerCommand]. Items are in the order of the request; an invalid item does
 /// not affect the others.
 public sealed interface ControllerResponse {
+
+    /// A task that fails with the message of a refusal, and succeeds with any other response.
+    default Task<ControllerResponse> unlessRefused() {
+        return this instanceof Refused refused ? Task.failed(refused.message()) : Task.of(this);
+    }
 
     /// The command was rejected without effect; `code` determines whether it can be retried.
     record Refused(Errors code, String message) implements ControllerResponse {}

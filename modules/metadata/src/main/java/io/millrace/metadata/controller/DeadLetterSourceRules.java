@@ -88,6 +88,6 @@ final class DeadLetterSourceRules {
     }
 
     private static ControllerResult refused(Errors code, String message) {
-        return ControllerResult.responseOnly(new ControllerResponse.Refused(code, message));
+        return ControllerResult.refused(code, message);
     }
 }

@@ -5,7 +5,6 @@ import io.millrace.metadata.controller.AccessCommand.ExpireDelegationToken;
 import io.millrace.metadata.controller.AccessCommand.RenewDelegationToken;
 import io.millrace.metadata.controller.ControllerResponse.DelegationTokenChanged;
 import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.DelegationToken;
@@ -57,12 +56,8 @@ final class DelegationTokenRules {
                     "%s already has %d delegation tokens.".formatted(command.client(), MAX_TOKENS_OF_REQUESTER));
         long maxExpiryMs = sum(nowMs, command.lifetime().maxMs());
         long expiryMs = Math.min(maxExpiryMs, sum(nowMs, command.lifetime().initialMs()));
-        return changed(new DelegationToken(
-                command.id(),
-                command.owner(),
-                command.client(),
-                command.renewers(),
-                new DelegationToken.Times(nowMs, expiryMs, maxExpiryMs)));
+        var times = new DelegationToken.Times(nowMs, expiryMs, maxExpiryMs);
+        return changed(new DelegationToken(command.id(), command.owner(), command.client(), command.renewers(), times));
     }
 
     private static boolean hasPassword(ClusterImage image, String principal) {
@@ -143,6 +138,6 @@ final class DelegationTokenRules {
     }
 
     private static ControllerResult refused(Errors code, String message) {
-        return ControllerResult.responseOnly(new Refused(code, message));
+        return ControllerResult.refused(code, message);
     }
 }

@@ -34,10 +34,9 @@ final class HeapBudget {
     /// Returns `placement`, unless its partitions do not fit.
     ReplicaPlacement.Result admit(String topic, ReplicaPlacement.Result placement) {
         if (!(placement instanceof ReplicaPlacement.Placed(var placed))) return placement;
-        var refusal = admit(
-                topic,
-                placed.size(),
-                placed.stream().flatMap(state -> state.replicas().stream()).toList());
+        var replicas =
+                placed.stream().flatMap(state -> state.replicas().stream()).toList();
+        var refusal = admit(topic, placed.size(), replicas);
         return refusal.isPresent() ? new ReplicaPlacement.Refused(Errors.POLICY_VIOLATION, refusal.get()) : placement;
     }
 

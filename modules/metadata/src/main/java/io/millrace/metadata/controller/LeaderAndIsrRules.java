@@ -101,10 +101,8 @@ final class LeaderAndIsrRules {
     PartitionState withoutReplicas(Topic topic, PartitionState state, IntPredicate leaves) {
         var others = state.inSync().stream().filter(id -> !leaves.test(id)).toList();
         boolean enoughOthers = others.size() >= MinInSyncReplicas.of(image, topic.name(), state);
-        boolean otherCanLead = eligibility
-                        .fitness(eligibility.bestLeader(others, state.leader()))
-                        .compareTo(NodeFitness.RESIGNED)
-                < 0;
+        int best = eligibility.bestLeader(others, state.leader());
+        boolean otherCanLead = eligibility.fitness(best).compareTo(NodeFitness.RESIGNED) < 0;
         return withIsr(topic, state, enoughOthers && otherCanLead ? others : state.inSync());
     }
 

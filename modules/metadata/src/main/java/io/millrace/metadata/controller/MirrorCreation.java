@@ -58,12 +58,8 @@ final class MirrorCreation {
                         .ifPresent(error ->
                                 results.add(TopicCreation.rejected(source.name(), error.code(), error.message())));
                 if (source.partitions() <= existing.topic().partitions().size()) continue;
-                var grown = PartitionCreation.create(
-                        image,
-                        new NewPartitions(existing.name(), source.partitions(), null),
-                        placement,
-                        budget,
-                        records);
+                var growth = new NewPartitions(existing.name(), source.partitions(), null);
+                var grown = PartitionCreation.create(image, growth, placement, budget, records);
                 results.add(TopicCreation.rejected(source.name(), grown.code(), grown.message()));
             }
         }
@@ -96,12 +92,9 @@ final class MirrorCreation {
     ControllerResult replace(ClusterImage image, MirroredTopic topic, Creation creation, List<MetadataRecord> records) {
         records.add(new TopicDeleted(topic.id()));
         var settings = new TreeMap<>(image.config(ConfigResource.topic(topic.name())));
-        var created = create(
-                image.after(records, image.index()),
-                topic.name(),
-                creation,
-                settings,
-                List.of(new MirrorSet(creation.id(), topic.mirror().with(MirrorState.COPYING))));
+        var asMirror = List.<MetadataRecord>of(
+                new MirrorSet(creation.id(), topic.mirror().with(MirrorState.COPYING)));
+        var created = create(image.after(records, image.index()), topic.name(), creation, settings, asMirror);
         if (created.response() instanceof Refused) return created;
         records.addAll(created.records());
         for (var view : image.viewsOf(topic.id())) {
@@ -124,12 +117,8 @@ final class MirrorCreation {
             SortedMap<String, String> settings,
             List<MetadataRecord> further) {
         var records = new ArrayList<MetadataRecord>();
-        var created = create(
-                        image,
-                        List.of(newTopic(name, creation.id(), creation.partitions(), settings)),
-                        creation.defaults(),
-                        records)
-                .getFirst();
+        var requested = List.of(newTopic(name, creation.id(), creation.partitions(), settings));
+        var created = create(image, requested, creation.defaults(), records).getFirst();
         if (created.code() != Errors.NONE)
             return ControllerResult.refused(created.code(), name + " cannot be created: " + created.message());
         records.addAll(further);

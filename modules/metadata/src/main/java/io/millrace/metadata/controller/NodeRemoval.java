@@ -1,7 +1,6 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
@@ -122,7 +121,7 @@ public final class NodeRemoval {
     }
 
     private static ControllerResult rejected(String message) {
-        return ControllerResult.responseOnly(new Refused(Errors.INVALID_REQUEST, message));
+        return ControllerResult.refused(Errors.INVALID_REQUEST, message);
     }
 
     /// The partitions that need the node, and have no leader from which other nodes could copy their records.

@@ -49,8 +49,7 @@ final class NodeRules {
     static ControllerResult allocateId(ClusterImage image, AllocateNodeId command) {
         // a new node would serve clients at once; it repeats its request after this error
         if (image.remoteLogs().isRestoring())
-            return ControllerResult.responseOnly(
-                    new Refused(Errors.REQUEST_TIMED_OUT, "the cluster is being restored"));
+            return ControllerResult.refused(Errors.REQUEST_TIMED_OUT, "the cluster is being restored");
         var known = image.nodes().stream()
                 .filter(node ->
                         isKnown(command.directoryId()) && node.directoryId().equals(command.directoryId()))
@@ -59,15 +58,13 @@ final class NodeRules {
             return ControllerResult.responseOnly(new AssignedNodeId(known.get().id()));
         long next = image.properties().nextNodeId();
         if (next > Integer.MAX_VALUE)
-            return ControllerResult.responseOnly(
-                    new Refused(Errors.INVALID_REQUEST, "There is no node id above " + (next - 1)));
+            return ControllerResult.refused(Errors.INVALID_REQUEST, "There is no node id above " + (next - 1));
         return new ControllerResult(List.of(new NodeIdAllocated((int) next)), new AssignedNodeId((int) next));
     }
 
     static ControllerResult register(ClusterImage image, RegisterNode command, long nowMs) {
         int id = command.id();
-        if (id < 0)
-            return ControllerResult.responseOnly(new Refused(Errors.INVALID_REQUEST, "Invalid negative broker ID."));
+        if (id < 0) return ControllerResult.refused(Errors.INVALID_REQUEST, "Invalid negative broker ID.");
         if (image.properties().removedNodes().contains(id)) return ControllerResult.responseOnly(removedError(id));
         var previous = image.node(id).orElse(null);
         if (previous != null && previous.incarnation().equals(command.incarnation()))

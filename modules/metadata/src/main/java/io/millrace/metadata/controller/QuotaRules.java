@@ -7,7 +7,6 @@ import io.millrace.metadata.controller.AccessCommand.SetExceededDiskQuotas;
 import io.millrace.metadata.controller.ControllerResponse.AlteredQuotas;
 import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.ControllerResponse.QuotasAltered;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -36,10 +35,10 @@ final class QuotaRules {
 
     static ControllerResult alter(ClusterImage image, AlterQuotas command) {
         if (!image.level().includes(ClusterLevel.USERS))
-            return ControllerResult.responseOnly(new Refused(
+            return ControllerResult.refused(
                     Errors.UNSUPPORTED_VERSION,
                     "Quotas cannot be set until the upgrade of the cluster is complete: when all nodes run the new"
-                            + " release, type `millrace cluster upgrade`."));
+                            + " release, type `millrace cluster upgrade`.");
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<AlteredQuotas>();
         var duplicates = DuplicateItems.find(

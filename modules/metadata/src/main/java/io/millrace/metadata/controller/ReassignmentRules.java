@@ -2,7 +2,6 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.ControllerResponse.PartitionsReassigned;
 import io.millrace.metadata.controller.ControllerResponse.ReassignedPartition;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
 import io.millrace.metadata.image.ClusterImage;
@@ -41,10 +40,10 @@ final class ReassignmentRules {
 
     static ControllerResult reassign(ClusterImage image, ReassignPartitions command) {
         if (!image.level().includes(ClusterLevel.REASSIGNMENT))
-            return ControllerResult.responseOnly(new Refused(
+            return ControllerResult.refused(
                     Errors.UNSUPPORTED_VERSION,
                     "Replicas cannot be moved until the upgrade of the cluster is complete: when all nodes run the"
-                            + " new release, type `millrace cluster upgrade`."));
+                            + " new release, type `millrace cluster upgrade`.");
         var rules = new ReassignmentRules(image);
         var results = new ArrayList<ReassignedPartition>();
         var duplicates = DuplicateItems.find(

@@ -105,13 +105,8 @@ public final class RestoredMetadata {
 
     /// The state of a partition whose records are only in the store: `node` has its only replica, and may lead.
     static PartitionState onOneNode(PartitionState state, int node) {
-        return new PartitionState(
-                List.of(node),
-                List.of(),
-                List.of(node),
-                PartitionState.NO_LEADER,
-                Math.addExact(state.leaderEpoch(), EpochGaps.RESTORE),
-                0);
+        int epoch = Math.addExact(state.leaderEpoch(), EpochGaps.RESTORE);
+        return new PartitionState(List.of(node), List.of(), List.of(node), PartitionState.NO_LEADER, epoch, 0);
     }
 
     /// Read-only clusters take a higher version for a newer one, and may have seen a later backup than this.

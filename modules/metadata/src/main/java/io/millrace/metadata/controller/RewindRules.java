@@ -153,10 +153,8 @@ final class RewindRules {
         var link = topic.mirror().link();
         var origin = new Mirror.Origin(topic.name(), topic.id(), List.of(image.clusterId()));
         records.add(new MirrorSet(created.id(), new Mirror(link, origin, MirrorState.RECEIVING, "")));
-        records.add(new MirrorSet(
-                topic.id(),
-                new Mirror(
-                        link, topic.origin(), state, isArchive ? topic.mirror().savedTopic() : name)));
+        var savedTopic = isArchive ? topic.mirror().savedTopic() : name;
+        records.add(new MirrorSet(topic.id(), new Mirror(link, topic.origin(), state, savedTopic)));
         // reading the saved records needs the right to read the topic, as with dead letters
         var sources = new ArrayList<>(List.of(DeadLetterSource.claimed(topic.topic())));
         for (var source : image.provenance().deadLetterSources(topic.id()).all()) sources.add(source.asClaimed());

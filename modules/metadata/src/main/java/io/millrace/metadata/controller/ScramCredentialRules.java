@@ -2,7 +2,6 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.controller.ControllerResponse.AlteredScram;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.ControllerResponse.ScramAltered;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
@@ -22,10 +21,9 @@ final class ScramCredentialRules {
 
     static ControllerResult alter(ClusterImage image, AlterScramCredentials command) {
         if (!image.level().includes(ClusterLevel.USERS))
-            return ControllerResult.responseOnly(
-                    new Refused(
-                            Errors.UNSUPPORTED_VERSION,
-                            "The nodes of this cluster may run a release without users: type 'millrace cluster upgrade' first."));
+            return ControllerResult.refused(
+                    Errors.UNSUPPORTED_VERSION,
+                    "The nodes of this cluster may run a release without users: type 'millrace cluster upgrade' first.");
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<AlteredScram>();
         for (var change : command.changes()) {

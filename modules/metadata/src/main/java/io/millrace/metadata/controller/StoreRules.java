@@ -27,8 +27,7 @@ final class StoreRules {
 
     static ControllerResult decide(ClusterImage image, StoreCommand command) {
         if (!image.level().includes(ClusterLevel.OBJECT_STORAGE))
-            return ControllerResult.responseOnly(new ControllerResponse.Refused(
-                    Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete"));
+            return ControllerResult.refused(Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete");
         var records = switch (command) {
             case UpdateRemoteLogs update -> update(image, update);
             case AdvanceStoreClock(var clock) ->

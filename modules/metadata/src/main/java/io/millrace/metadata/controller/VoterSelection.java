@@ -44,10 +44,8 @@ public final class VoterSelection {
         if (voters.size() < MIN_REDUNDANT_VOTERS)
             voters.addAll(unfencedFirst(image, current, id -> !isCandidate(image, id)));
         int count = Math.min(targetCount, voters.size());
-        return voters.stream()
-                .limit(count % 2 == 0 ? count - 1 : count)
-                .sorted()
-                .toList();
+        int oddCount = count % 2 == 0 ? count - 1 : count;
+        return voters.stream().limit(oddCount).sorted().toList();
     }
 
     /// The registered voters that match `filter`, the fenced ones last.

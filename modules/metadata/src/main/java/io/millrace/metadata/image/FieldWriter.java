@@ -19,10 +19,6 @@ public final class FieldWriter {
     private byte[] bytes = new byte[128];
     private int size;
 
-    int size() {
-        return size;
-    }
-
     void clear() {
         size = 0;
     }

@@ -6,9 +6,7 @@ import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.link.Trouble;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// Encodes the values of links that both the metadata log and the requests of operators contain. These layouts
 /// never change.
@@ -37,7 +35,7 @@ public final class LinkValueCodecs {
                 in.flag(),
                 in.longNumber(),
                 in.longNumber(),
-                readSettings(in));
+                in.map(in::text, in::text));
     }
 
     public static void writePatterns(FieldWriter out, NamePatterns patterns) {
@@ -55,7 +53,7 @@ public final class LinkValueCodecs {
     }
 
     public static SourceConfig readConfig(FieldReader in) {
-        return new SourceConfig(readSettings(in));
+        return new SourceConfig(in.map(in::text, in::text));
     }
 
     public static void writeLag(FieldWriter out, Lag lag) {
@@ -90,12 +88,5 @@ public final class LinkValueCodecs {
             out.text(setting.getKey());
             out.text(setting.getValue());
         });
-    }
-
-    private static SortedMap<String, String> readSettings(FieldReader in) {
-        var settings = new TreeMap<String, String>();
-        for (var setting : in.list(() -> Map.entry(in.text(), in.text())))
-            settings.put(setting.getKey(), setting.getValue());
-        return settings;
     }
 }

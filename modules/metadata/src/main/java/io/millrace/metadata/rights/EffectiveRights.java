@@ -14,7 +14,6 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.DeadLetterSource;
-import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessDecision.Derived;
@@ -50,7 +49,7 @@ public final class EffectiveRights {
 
     /// An ACL is enough for an automatic dead-letter topic, but the lack of all ACLs does not open it.
     private AccessDecision decideForTopic(Operation operation, String name, AccessDecision byAcls) {
-        var sources = sourcesOf(name);
+        var sources = RedriveRights.sourcesOf(image, name);
         boolean isDerived = sources.isAutomatic() && !(byAcls instanceof AccessDecision.ByAcl);
         var granted = isDerived ? deadLetterRight(operation, sources.all()) : byAcls;
         if (!granted.isAllowed()) return granted;
@@ -107,7 +106,7 @@ public final class EffectiveRights {
         var topic = view.map(found -> found.source(image).name()).orElse(name);
         return view.flatMap(this::viewObstacle)
                 .or(() -> CollectiveTopics.obstacle(acls, READ, topic))
-                .or(() -> sourcesOf(topic).all().stream()
+                .or(() -> RedriveRights.sourcesOf(image, topic).all().stream()
                         .filter(source -> !mayRead(source))
                         .findFirst()
                         .map(source -> lackOf(READ, source)));
@@ -128,7 +127,9 @@ public final class EffectiveRights {
     /// The right for a topic itself. The caller checks the sources of a dead-letter topic.
     private boolean mayReadRecords(AclRights user, String topic) {
         var byAcls = user.decide(READ, TOPIC, topic);
-        return (byAcls.isAllowed() || (!byAcls.isDenial() && sourcesOf(topic).isAutomatic()))
+        return (byAcls.isAllowed()
+                        || (!byAcls.isDenial()
+                                && RedriveRights.sourcesOf(image, topic).isAutomatic()))
                 && CollectiveTopics.obstacle(user, READ, topic).isEmpty();
     }
 
@@ -155,7 +156,7 @@ public final class EffectiveRights {
         boolean isDescription = (type == GROUP || type == TRANSACTIONAL_ID) && operation == DESCRIBE;
         if (!(isUse || isDescription) || !name.endsWith(DeadLetterSettings.REDRIVE_SUFFIX)) return Optional.empty();
         var topic = name.substring(0, name.length() - DeadLetterSettings.REDRIVE_SUFFIX.length());
-        var sources = sourcesOf(topic);
+        var sources = RedriveRights.sourcesOf(image, topic);
         if (!sources.isAutomatic() || !decide(READ, TOPIC, topic).isAllowed()) return Optional.empty();
         boolean isAllowed = isDescription
                 || sources.all().stream()
@@ -163,12 +164,6 @@ public final class EffectiveRights {
         return isAllowed
                 ? Optional.of(new Derived(true, "it belongs to the redrives of topic " + topic))
                 : Optional.empty();
-    }
-
-    private DeadLetterSources sourcesOf(String topic) {
-        return image.topic(topic)
-                .map(found -> image.provenance().deadLetterSources(found.id()))
-                .orElse(DeadLetterSources.NONE);
     }
 
     private static String lackOf(Operation operation, DeadLetterSource source) {

@@ -63,7 +63,7 @@ public final class RedriveRights {
         return image.view(name).map(view -> view.source(image).name()).orElse(name);
     }
 
-    private static DeadLetterSources sourcesOf(ClusterImage image, String deadLetters) {
+    static DeadLetterSources sourcesOf(ClusterImage image, String deadLetters) {
         return image.topic(deadLetters)
                 .map(topic -> image.provenance().deadLetterSources(topic.id()))
                 .orElse(DeadLetterSources.NONE);

@@ -53,11 +53,9 @@ public record BalancePlan(boolean isOn, long bytesPerSecond, List<Move> moves, L
     /// The plan as text, for other nodes and the command line: a line with the other fields, and one for each
     /// move. Later releases may add columns at the end of a line.
     public byte[] encode() {
-        var text = new StringBuilder(String.join(
-                "\t",
-                Boolean.toString(isOn),
-                Long.toString(bytesPerSecond),
-                String.join(OBSTACLE_SEPARATOR, obstacles)));
+        var allObstacles = String.join(OBSTACLE_SEPARATOR, obstacles);
+        var text = new StringBuilder(
+                String.join("\t", Boolean.toString(isOn), Long.toString(bytesPerSecond), allObstacles));
         for (var move : moves)
             text.append('\n')
                     .append(String.join(
@@ -86,11 +84,8 @@ public record BalancePlan(boolean isOn, long bytesPerSecond, List<Move> moves, L
         if (first.length < 2) throw new IllegalArgumentException("not a balance plan: " + lines[0]);
         var moves = Arrays.stream(lines).skip(1).map(BalancePlan::parseMove).toList();
         boolean hasObstacles = first.length > 2 && !first[2].isEmpty();
-        return new BalancePlan(
-                Boolean.parseBoolean(first[0]),
-                Long.parseLong(first[1]),
-                moves,
-                hasObstacles ? List.of(first[2].split(OBSTACLE_SEPARATOR, -1)) : List.of());
+        List<String> obstacles = hasObstacles ? List.of(first[2].split(OBSTACLE_SEPARATOR, -1)) : List.of();
+        return new BalancePlan(Boolean.parseBoolean(first[0]), Long.parseLong(first[1]), moves, obstacles);
     }
 
     private static Move parseMove(String line) {

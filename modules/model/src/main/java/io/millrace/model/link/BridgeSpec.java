@@ -83,12 +83,8 @@ public record BridgeSpec(Mode mode, String remote, String local, List<String> bi
         var limit = options.getOrDefault(SHADOW_LIMIT, Integer.toString(DEFAULT_SHADOW_LIMIT));
         if (!limit.matches("[1-9]\\d{0,8}"))
             throw new IllegalArgumentException("--shadow-limit is a number of messages from 1 to 999999999");
-        return new BridgeSpec(
-                mode,
-                remote,
-                options.getOrDefault(LOCAL, remote),
-                keys == null ? List.of() : List.of(keys.split("\n", -1)),
-                Integer.parseInt(limit));
+        List<String> routingKeys = keys == null ? List.of() : List.of(keys.split("\n", -1));
+        return new BridgeSpec(mode, remote, options.getOrDefault(LOCAL, remote), routingKeys, Integer.parseInt(limit));
     }
 
     private static boolean isTooLong(String name) {

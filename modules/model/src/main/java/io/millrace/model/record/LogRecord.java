@@ -29,14 +29,10 @@ public record LogRecord(
 
     /// A copy with bytes of its own. Those of a record that was read are valid only for a moment.
     public LogRecord copy() {
-        return new LogRecord(
-                offset,
-                timestampMs,
-                copyOf(key),
-                copyOf(value),
-                headers.stream()
-                        .map(header -> new Header(header.key(), copyOf(header.value())))
-                        .toList());
+        var copiedHeaders = headers.stream()
+                .map(header -> new Header(header.key(), copyOf(header.value())))
+                .toList();
+        return new LogRecord(offset, timestampMs, copyOf(key), copyOf(value), copiedHeaders);
     }
 
     private static @Nullable ByteBuffer copyOf(@Nullable ByteBuffer bytes) {

@@ -234,10 +234,8 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         var frame = encode(call.api(), call.version(), call.request());
         boolean isPoll = call.request() instanceof ShareFetchRequestData fetch && fetch.maxWaitMs() > 0;
         var requests = isPoll ? cluster.polls() : cluster.requests();
-        var response = await(
-                node,
-                node == cluster.nodeId() ? connection.send(frame) : forward(requests, node, frame, timeout),
-                timeout);
+        var sent = node == cluster.nodeId() ? connection.send(frame) : forward(requests, node, frame, timeout);
+        var response = await(node, sent, timeout);
         return call.responseType()
                 .cast(
                         response.hasRemaining()

@@ -151,15 +151,9 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
         var refreshToken = tokens.getRefreshToken() == null
                 ? lastRefreshToken
                 : tokens.getRefreshToken().getValue();
-        var ticket = renewals.encrypt(
-                Map.of(
-                        "subject",
-                        claims.getSubject(),
-                        "refresh_token",
-                        refreshToken,
-                        "id_token",
-                        tokens.getIDTokenString()),
-                RENEWAL_LIFETIME);
+        Map<String, Object> renewal = Map.of(
+                "subject", claims.getSubject(), "refresh_token", refreshToken, "id_token", tokens.getIDTokenString());
+        var ticket = renewals.encrypt(renewal, RENEWAL_LIFETIME);
         return new Session(login.user(), sessionTokens.issue(login), ticket);
     }
 

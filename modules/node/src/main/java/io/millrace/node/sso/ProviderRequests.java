@@ -67,11 +67,8 @@ final class ProviderRequests implements AutoCloseable {
 
     /// The provider cannot be used now. That says nothing about the user.
     static Problem failure(String reason) {
-        return Problem.of(
-                503,
-                "identity provider unavailable",
-                "the identity provider cannot be used: " + reason,
-                "retry later, or log in with a password");
+        var detail = "the identity provider cannot be used: " + reason;
+        return Problem.of(503, "identity provider unavailable", detail, "retry later, or log in with a password");
     }
 
     @Override

@@ -65,9 +65,7 @@ public record ClusterKeyFile(ClusterKey key, boolean isFirstNode, int nodeId) {
 
     /// Writes the file atomically, and waits until it is on the disk.
     public void write(Path dataDir) throws IOException {
-        EditableFile.replace(
-                new LocalDisk(),
-                dataDir.resolve(FILE_NAME),
-                key.token() + "\n" + (isFirstNode ? FIRST : JOINED) + " as node " + nodeId + "\n");
+        var text = key.token() + "\n" + (isFirstNode ? FIRST : JOINED) + " as node " + nodeId + "\n";
+        EditableFile.replace(new LocalDisk(), dataDir.resolve(FILE_NAME), text);
     }
 }

@@ -63,22 +63,15 @@ public record NodeConfig(
     public static NodeConfig of(Map<String, String> texts) {
         var values = ConfigValues.of(texts);
         var listeners = Listeners.of(values);
+        int cores = Runtime.getRuntime().availableProcessors();
         var resources = new HostResources(
-                Runtime.getRuntime().availableProcessors(),
-                Runtime.getRuntime().maxMemory(),
-                openFilesLimit(),
-                listeners.isLoopbackOnly(),
-                1);
+                cores, Runtime.getRuntime().maxMemory(), openFilesLimit(), listeners.isLoopbackOnly(), 1);
         var layers = LayeredServerConfig.of(texts, resources);
-        return new NodeConfig(
-                ServerSettings.nodeId(values),
-                ServerSettings.dataDirectories(values).stream()
-                        .map(dir -> Path.of(dir).toAbsolutePath().normalize())
-                        .distinct()
-                        .toList(),
-                listeners,
-                layers,
-                layers.values());
+        var dataDirs = ServerSettings.dataDirectories(values).stream()
+                .map(dir -> Path.of(dir).toAbsolutePath().normalize())
+                .distinct()
+                .toList();
+        return new NodeConfig(ServerSettings.nodeId(values), dataDirs, listeners, layers, layers.values());
     }
 
     /// The directory with the identity, the keys and the metadata of the node.
@@ -143,11 +136,9 @@ public record NodeConfig(
 
     /// A new budget for the producers of all logs.
     public ProducerBudget producerBudget(Metrics metrics, long nowNs) {
+        var idleTime = Duration.ofMillis(values.get(ServerSettings.PRODUCER_EVICTION_IDLE_MS));
         return new ProducerBudget(
-                ClientState.PRODUCERS.budgetBytes(layers.host().maxHeapBytes()),
-                Duration.ofMillis(values.get(ServerSettings.PRODUCER_EVICTION_IDLE_MS)),
-                metrics,
-                nowNs);
+                ClientState.PRODUCERS.budgetBytes(layers.host().maxHeapBytes()), idleTime, metrics, nowNs);
     }
 
     public String rack() {
@@ -308,11 +299,9 @@ public record NodeConfig(
     public TxnCoordinatorConfig transactionConfig() {
         var defaults = TxnCoordinatorConfig.defaults();
         int expirationMs = values.get(CoordinatorSettings.TRANSACTIONAL_ID_EXPIRATION_MS);
+        long checkEveryMs = Math.clamp(expirationMs / 2, MIN_EXPIRY_CHECK_MS, defaults.checkEveryMs());
         return new TxnCoordinatorConfig(
-                values.get(CoordinatorSettings.TRANSACTION_MAX_MS),
-                expirationMs,
-                Math.clamp(expirationMs / 2, MIN_EXPIRY_CHECK_MS, defaults.checkEveryMs()),
-                defaults.maxIds());
+                values.get(CoordinatorSettings.TRANSACTION_MAX_MS), expirationMs, checkEveryMs, defaults.maxIds());
     }
 
     public ShareCoordinatorConfig shareConfig() {

@@ -42,12 +42,9 @@ public final class DelayRuntime {
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
         this.queues = new PerShard<>(shards, shard -> new DelayQueues(shard, shards, context, writer));
-        this.delayedRecords = new DelayedRecordWriter(
-                new AutoTopicCreator(quorum, shards, configs, newIds),
-                storeClients::of,
-                batches,
-                context.clock(),
-                this::findQueue);
+        var topicCreator = new AutoTopicCreator(quorum, shards, configs, newIds);
+        this.delayedRecords =
+                new DelayedRecordWriter(topicCreator, storeClients::of, batches, context.clock(), this::findQueue);
         context.metrics()
                 .gauge(
                         "millrace_delayed_records",

@@ -119,9 +119,7 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
 
     private BatchValidator.Invalid invalid() {
         var first = errors.getFirst();
-        return new BatchValidator.Invalid(new Refused(
-                Errors.INVALID_RECORD,
-                "record %d cannot be delayed: %s".formatted(first.index(), first.reason()),
-                List.copyOf(errors)));
+        var reason = "record %d cannot be delayed: %s".formatted(first.index(), first.reason());
+        return new BatchValidator.Invalid(new Refused(Errors.INVALID_RECORD, reason, List.copyOf(errors)));
     }
 }

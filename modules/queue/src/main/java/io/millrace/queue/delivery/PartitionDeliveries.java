@@ -222,9 +222,4 @@ final class PartitionDeliveries {
         }
         scheduleCheck();
     }
-
-    /// The number of deliveries.
-    int size() {
-        return deliveries.size();
-    }
 }

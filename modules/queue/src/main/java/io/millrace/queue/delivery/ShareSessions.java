@@ -120,11 +120,6 @@ final class ShareSessions {
         deliveries.endSession(session.id(), hasClosed);
     }
 
-    /// The number of sessions.
-    int size() {
-        return sessions.size();
-    }
-
     /// For the threads that collect metrics, which may see earlier counts.
     long usedPercent() {
         return limits.usedPercent(sessions.size(), partitionCount);

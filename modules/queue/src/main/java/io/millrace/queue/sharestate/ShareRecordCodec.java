@@ -72,11 +72,8 @@ final class ShareRecordCodec {
 
     /// A state without its epochs, which mean nothing in another cluster.
     static ByteBuffer encodeState(ShareState state) {
-        return batchesAndTags(
-                new KafkaFieldWriter().int64(state.startOffset()),
-                state.batches(),
-                state.completeCount(),
-                state.progress());
+        var head = new KafkaFieldWriter().int64(state.startOffset());
+        return batchesAndTags(head, state.batches(), state.completeCount(), state.progress());
     }
 
     /// @throws IllegalArgumentException if the bytes are malformed

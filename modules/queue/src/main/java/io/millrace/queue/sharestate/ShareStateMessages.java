@@ -77,12 +77,8 @@ final class ShareStateMessages {
     /// @param tags the batch with its tagged fields
     private static StateBatch batch(long first, long last, byte state, short deliveryCount, Message tags) {
         var pause = ProgressFields.pause(ProgressFields.in(tags));
-        return new StateBatch(
-                new OffsetRange(first, last + 1),
-                DeliveryState.of(state),
-                deliveryCount,
-                pause,
-                RecordLockField.read(tags));
+        var offsets = new OffsetRange(first, last + 1);
+        return new StateBatch(offsets, DeliveryState.of(state), deliveryCount, pause, RecordLockField.read(tags));
     }
 
     private static <M extends Message> M withTags(StateBatch batch, M message) {

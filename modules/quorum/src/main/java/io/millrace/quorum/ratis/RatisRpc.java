@@ -69,10 +69,8 @@ public final class RatisRpc implements RpcType {
             ElectionBackoff backoff,
             RatisFirstElection firstElection) {
         var parameters = new Parameters();
-        parameters.put(
-                FACTORY_KEY,
-                new Factory(new TransportServerRpc(new RatisRpc(), transport, contactTimes, backoff, firstElection)),
-                Factory.class);
+        var serverRpc = new TransportServerRpc(new RatisRpc(), transport, contactTimes, backoff, firstElection);
+        parameters.put(FACTORY_KEY, new Factory(serverRpc), Factory.class);
         return parameters;
     }
 

@@ -79,10 +79,8 @@ public final class RatisStorage implements VoterStorage {
 
     @Override
     public void setLogAside() throws IOException {
-        FileUtils.move(
-                dir.toFile(),
-                dir.resolveSibling(dir.getFileName() + ".diverged-" + System.currentTimeMillis())
-                        .toFile());
+        var newName = dir.getFileName() + ".diverged-" + System.currentTimeMillis();
+        FileUtils.move(dir.toFile(), dir.resolveSibling(newName).toFile());
         FileUtils.createDirectories(dir);
     }
 

@@ -60,10 +60,8 @@ final class CompilerRules {
 
     private static void checkHead(FileDescriptor file) {
         String name = file.getPackage();
-        require(
-                name.isEmpty() || Stream.of(name.split("\\.", -1)).allMatch(NAME.asMatchPredicate()),
-                "%s is not a valid package",
-                name);
+        boolean isValid = name.isEmpty() || Stream.of(name.split("\\.", -1)).allMatch(NAME.asMatchPredicate());
+        require(isValid, "%s is not a valid package", name);
         require(
                 name.length() <= MAX_PACKAGE_LENGTH && name.split("\\.", -1).length <= MAX_PACKAGE_PARTS,
                 "the name of the package is too long");
@@ -94,10 +92,8 @@ final class CompilerRules {
     }
 
     private static List<String> namesIn(FileDescriptor file) {
-        return names(
-                file.getPackage(),
-                file.getEnumTypes(),
-                List.of(file.getMessageTypes(), file.getServices(), file.getExtensions()));
+        var members = List.of(file.getMessageTypes(), file.getServices(), file.getExtensions());
+        return names(file.getPackage(), file.getEnumTypes(), members);
     }
 
     private static List<String> names(
@@ -121,15 +117,9 @@ final class CompilerRules {
                 !isProto3 || !(message.isExtendable() || message.getOptions().getMessageSetWireFormat()),
                 "the message %s cannot have extensions in proto3",
                 name);
-        names(
-                        name,
-                        message.getEnumTypes(),
-                        List.of(
-                                message.getFields(),
-                                message.getOneofs(),
-                                message.getNestedTypes(),
-                                message.getExtensions()))
-                .forEach(this::declare);
+        var members =
+                List.of(message.getFields(), message.getOneofs(), message.getNestedTypes(), message.getExtensions());
+        names(name, message.getEnumTypes(), members).forEach(this::declare);
         for (var oneof : message.getOneofs()) {
             require(NAME.matcher(oneof.getName()).matches(), "%s is not a valid name", oneof.getName());
             require(oneof.getFieldCount() > 0, "the oneof %s has no fields", oneof.getFullName());
@@ -138,10 +128,8 @@ final class CompilerRules {
         var jsonNames = new HashSet<String>();
         for (var field : message.getFields()) {
             reservations.requireFree(field.getName(), field.getNumber());
-            requireOf(
-                    field,
-                    jsonNames.add(ProtoNames.camelCase(field.getName())) || !isProto3,
-                    "has the JSON name of another field");
+            boolean hasOwnJsonName = jsonNames.add(ProtoNames.camelCase(field.getName())) || !isProto3;
+            requireOf(field, hasOwnJsonName, "has the JSON name of another field");
             checkField(field);
         }
         for (var nested : message.getNestedTypes()) checkMessage(nested, depth + 1);
@@ -185,10 +173,8 @@ final class CompilerRules {
                 requireOf(field, defaultValue.matches("[-0-9.E]*|-?inf|nan"), "needs a number as its default");
             case GROUP -> {
                 requireOf(field, !isProto3, "cannot be a group in proto3");
-                requireOf(
-                        field,
-                        Character.isUpperCase(field.getMessageType().getName().charAt(0)),
-                        "is a group, which needs a capital letter");
+                var initial = field.getMessageType().getName().charAt(0);
+                requireOf(field, Character.isUpperCase(initial), "is a group, which needs a capital letter");
             }
             case MESSAGE ->
                 requireOf(
@@ -211,29 +197,21 @@ final class CompilerRules {
 
     private void checkExtension(FieldDescriptor field) {
         var extended = field.getContainingType();
-        requireOf(
-                field,
-                !isLite(field.getFile()) || isLite(extended.getFile()),
-                "can extend only messages for LITE_RUNTIME");
+        boolean mayExtend = !isLite(field.getFile()) || isLite(extended.getFile());
+        requireOf(field, mayExtend, "can extend only messages for LITE_RUNTIME");
         String sibling = ProtoNames.join(
                 ProtoNames.outer(field.getFullName()), field.toProto().getExtendee());
-        requireOf(
-                field,
-                !symbols.contains(sibling) || sibling.equals(extended.getFullName()),
-                "extends " + sibling + ", which is no message");
+        boolean isMessage = !symbols.contains(sibling) || sibling.equals(extended.getFullName());
+        requireOf(field, isMessage, "extends " + sibling + ", which is no message");
         requireOf(field, !field.isRequired(), "is an extension, which cannot be required");
-        requireOf(
-                field,
-                field.getJsonName().equals(ProtoNames.camelCase(field.getName())),
-                "is an extension, which has no json_name");
+        boolean hasDefaultName = field.getJsonName().equals(ProtoNames.camelCase(field.getName()));
+        requireOf(field, hasDefaultName, "is an extension, which has no json_name");
         requireOf(
                 field,
                 !isProto3 || extended.getFile().getName().equals(KnownFiles.DESCRIPTOR),
                 "can extend only options in proto3");
-        requireOf(
-                field,
-                extensionNumbers.add(extended.getFullName() + "=" + field.getNumber()),
-                "has the number of another extension");
+        boolean hasOwnNumber = extensionNumbers.add(extended.getFullName() + "=" + field.getNumber());
+        requireOf(field, hasOwnNumber, "has the number of another extension");
         checkField(field);
     }
 

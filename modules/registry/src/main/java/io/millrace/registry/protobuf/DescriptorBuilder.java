@@ -84,10 +84,8 @@ final class DescriptorBuilder {
     }
 
     private static String scope(String outer, String name) {
-        require(
-                outer.length() + name.length() <= MAX_SCOPE_LENGTH,
-                "a full name has more than %d characters",
-                MAX_SCOPE_LENGTH);
+        boolean isShortEnough = outer.length() + name.length() <= MAX_SCOPE_LENGTH;
+        require(isShortEnough, "a full name has more than %d characters", MAX_SCOPE_LENGTH);
         return ProtoNames.join(outer, name);
     }
 

@@ -185,10 +185,8 @@ final class DescriptorPrinter {
     }
 
     private static String typeOf(FieldDescriptorProto field) {
-        require(
-                field.getType() != FieldDescriptorProto.Type.TYPE_GROUP,
-                "the group %s is not supported in this place",
-                field.getName());
+        boolean isSupported = field.getType() != FieldDescriptorProto.Type.TYPE_GROUP;
+        require(isSupported, "the group %s is not supported in this place", field.getName());
         if (!field.getTypeName().isEmpty()) return field.getTypeName();
         require(field.hasType(), "the field %s has no type", field.getName());
         return field.getType().name().replace("TYPE_", "").toLowerCase(Locale.ROOT);

@@ -34,10 +34,8 @@ final class EnumRules {
     }
 
     private static void checkOpen(EnumDescriptor type) {
-        require(
-                type.getValues().getFirst().getNumber() == 0,
-                "the first value of the enum %s must be 0 in proto3",
-                type.getFullName());
+        boolean startsAtZero = type.getValues().getFirst().getNumber() == 0;
+        require(startsAtZero, "the first value of the enum %s must be 0 in proto3", type.getFullName());
         var byGeneratedName = new HashMap<String, EnumValueDescriptor>();
         for (var value : type.getValues()) {
             var first = byGeneratedName.computeIfAbsent(generatedName(value), _ -> value);

@@ -88,10 +88,8 @@ final class OptionEncoder {
     }
 
     private static Descriptor typeOfParts(FieldDescriptor field) {
-        require(
-                field.getJavaType() == JavaType.MESSAGE && !field.isRepeated(),
-                "%s can only be set as a whole",
-                field.getName());
+        boolean isSingleMessage = field.getJavaType() == JavaType.MESSAGE && !field.isRepeated();
+        require(isSingleMessage, "%s can only be set as a whole", field.getName());
         return field.getMessageType();
     }
 

@@ -212,10 +212,8 @@ final class ProtoTypes {
         if (scalar != null) return new ScalarType(scalar);
         if (name.startsWith("map<")) {
             int comma = name.indexOf(',');
-            return mapType(
-                    name.substring(4, comma).strip(),
-                    name.substring(comma + 1, name.length() - 1).strip(),
-                    scope);
+            var valueType = name.substring(comma + 1, name.length() - 1).strip();
+            return mapType(name.substring(4, comma).strip(), valueType, scope);
         }
         return existing(ProtoNames.resolve(name, scope, nameLengths::get, this::exists), name);
     }

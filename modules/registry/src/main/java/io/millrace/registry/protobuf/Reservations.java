@@ -30,11 +30,9 @@ final class Reservations {
         var all = new Reservations(name, proto.getReservedNameList());
         for (var range : proto.getReservedRangeList()) all.add(range.getStart(), range.getEnd() - 1);
         for (var range : proto.getExtensionRangeList()) {
-            require(
-                    range.getEnd() - 1 <= ProtoTypes.MAX_NUMBER
-                            || proto.getOptions().getMessageSetWireFormat(),
-                    "the extensions of %s go beyond the highest number",
-                    name);
+            boolean isInRange = range.getEnd() - 1 <= ProtoTypes.MAX_NUMBER
+                    || proto.getOptions().getMessageSetWireFormat();
+            require(isInRange, "the extensions of %s go beyond the highest number", name);
             all.add(range.getStart(), range.getEnd() - 1);
         }
         require(all.isFree(Integer.MIN_VALUE, 0), "%s reserves a number that is not positive", name);

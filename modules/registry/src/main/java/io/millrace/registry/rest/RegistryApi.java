@@ -49,12 +49,8 @@ public final class RegistryApi {
             if (variables.isEmpty()) continue;
             var methods = route.methods();
             if (methods.contains(request.method())) {
-                var call = new Call(
-                        context,
-                        variables.get(),
-                        QueryParameters.withUsualNames(target.parameters()),
-                        access,
-                        new ReferenceRights(state, access));
+                var parameters = QueryParameters.withUsualNames(target.parameters());
+                var call = new Call(context, variables.get(), parameters, access, new ReferenceRights(state, access));
                 return apply(route, call, request);
             }
             otherMethods.addAll(methods);

@@ -91,11 +91,8 @@ public final class CompatibilityRules {
                 var reasons = new ArrayList<String>();
                 var level = config.compatibilityLevel();
                 if (level.readsOldData()) {
-                    addObstacles(
-                            reasons,
-                            asReader(added.schema(), config),
-                            old,
-                            "The new schema cannot read data of " + name);
+                    var heading = "The new schema cannot read data of " + name;
+                    addObstacles(reasons, asReader(added.schema(), config), old, heading);
                 }
                 if (level.isReadByOldSchemas()) {
                     addObstacles(

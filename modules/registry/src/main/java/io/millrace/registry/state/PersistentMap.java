@@ -20,13 +20,8 @@ public final class PersistentMap<K extends Comparable<K>, V> {
             int size) {
 
         static <K, V> Node<K, V> of(K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
-            return new Node<>(
-                    key,
-                    value,
-                    left,
-                    right,
-                    1 + Math.max(heightOf(left), heightOf(right)),
-                    1 + sizeOf(left) + sizeOf(right));
+            int height = 1 + Math.max(heightOf(left), heightOf(right));
+            return new Node<>(key, value, left, right, height, 1 + sizeOf(left) + sizeOf(right));
         }
     }
 
@@ -150,21 +145,15 @@ public final class PersistentMap<K extends Comparable<K>, V> {
             var inner = left.right;
             if (inner == null || heightOf(left.left) >= inner.height)
                 return Node.of(left.key, left.value, left.left, Node.of(key, value, inner, right));
-            return Node.of(
-                    inner.key,
-                    inner.value,
-                    Node.of(left.key, left.value, left.left, inner.left),
-                    Node.of(key, value, inner.right, right));
+            var newLeft = Node.of(left.key, left.value, left.left, inner.left);
+            return Node.of(inner.key, inner.value, newLeft, Node.of(key, value, inner.right, right));
         }
         if (difference < -1 && right != null) {
             var inner = right.left;
             if (inner == null || heightOf(right.right) >= inner.height)
                 return Node.of(right.key, right.value, Node.of(key, value, left, inner), right.right);
-            return Node.of(
-                    inner.key,
-                    inner.value,
-                    Node.of(key, value, left, inner.left),
-                    Node.of(right.key, right.value, inner.right, right.right));
+            var newRight = Node.of(right.key, right.value, inner.right, right.right);
+            return Node.of(inner.key, inner.value, Node.of(key, value, left, inner.left), newRight);
         }
         return Node.of(key, value, left, right);
     }

@@ -187,12 +187,9 @@ public final class RecordCodec {
                 decodeReferences(value),
                 value.object("metadata"),
                 value.object("ruleSet"));
+        var withGuid = SchemaGuid.storedIn(value).map(content::withGuid).orElse(content);
         return new SchemaVersion(
-                subject,
-                version,
-                number(value, "id"),
-                SchemaGuid.storedIn(value).map(content::withGuid).orElse(content),
-                Boolean.TRUE.equals(value.flag("deleted")));
+                subject, version, number(value, "id"), withGuid, Boolean.TRUE.equals(value.flag("deleted")));
     }
 
     /// The member `references` of a record or request.

@@ -5,10 +5,10 @@ import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.json.JsonValue.JsonBoolean;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
+import io.millrace.model.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -35,22 +35,18 @@ final class SchemaGuid {
     }
 
     static String of(SchemaContent content) {
-        try {
-            var guid = new SchemaGuid(MessageDigest.getInstance("MD5"));
-            guid.add(content.text());
-            for (var reference : content.references()) {
-                guid.add(reference.name());
-                guid.add(reference.subject());
-                guid.digest.update(ByteBuffer.allocate(Integer.BYTES)
-                        .putInt(reference.version())
-                        .flip());
-            }
-            guid.addMetadata(content.metadata());
-            guid.addRules(content.ruleSet());
-            return ofChecksum(guid.digest.digest()).toString();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
+        var guid = new SchemaGuid(Digests.md5());
+        guid.add(content.text());
+        for (var reference : content.references()) {
+            guid.add(reference.name());
+            guid.add(reference.subject());
+            guid.digest.update(ByteBuffer.allocate(Integer.BYTES)
+                    .putInt(reference.version())
+                    .flip());
         }
+        guid.addMetadata(content.metadata());
+        guid.addRules(content.ruleSet());
+        return ofChecksum(guid.digest.digest()).toString();
     }
 
     /// The GUID that a stored version names, as `md5` in base64 or as `guid`.

@@ -10,11 +10,4 @@ public interface TaskExecutor<C> {
     /// Starts a task. The promise must complete at some time, on this loop, with the command that passes the
     /// outcome to the state machine.
     Promise<C> run(BackgroundTask<C> task);
-
-    /// For a state machine without background tasks.
-    static <C> TaskExecutor<C> none() {
-        return task -> {
-            throw new IllegalStateException("this state machine has no background tasks: " + task);
-        };
-    }
 }

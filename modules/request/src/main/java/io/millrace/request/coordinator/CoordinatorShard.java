@@ -102,14 +102,9 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
                 .orElse(1);
         this.stateMachine = setup.memory().allocate(partitions, kind::newStateMachine);
         this.clock = new CoordinatorClock(setup.clock());
+        var tasks = kind.taskExecutor(shard, new PartitionId(topicId, index), epoch, () -> isClosed);
         this.host = new StateMachineHost<>(
-                stateMachine,
-                log,
-                shard.loop(),
-                setup.clock(),
-                kind::errorResponse,
-                kind.commitTimeout(),
-                kind.taskExecutor(shard, new PartitionId(topicId, index), epoch, () -> isClosed));
+                stateMachine, log, shard.loop(), setup.clock(), kind::errorResponse, kind.commitTimeout(), tasks);
     }
 
     /// Creates the coordinator of a partition that this node leads, and starts to replay the partition.

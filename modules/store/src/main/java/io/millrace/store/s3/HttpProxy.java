@@ -75,10 +75,8 @@ record HttpProxy(URI address, String user, String password) {
             if (url.getHost() == null || !String.valueOf(url.getScheme()).matches("https?"))
                 throw new IllegalArgumentException(advice);
             var login = Objects.requireNonNullElse(url.getRawUserInfo(), "").split(":", 2);
-            return new HttpProxy(
-                    new URI(url.getScheme() + "://" + url.getHost() + ":" + portOf(url)),
-                    decode(login[0]),
-                    login.length == 1 ? "" : decode(login[1]));
+            var address = new URI(url.getScheme() + "://" + url.getHost() + ":" + portOf(url));
+            return new HttpProxy(address, decode(login[0]), login.length == 1 ? "" : decode(login[1]));
         } catch (URISyntaxException _) {
             throw new IllegalArgumentException(advice);
         }

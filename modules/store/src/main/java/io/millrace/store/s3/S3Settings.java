@@ -37,17 +37,11 @@ record S3Settings(
         var region = region(settings, endpoint.isEmpty());
         boolean isPathStyle = settings.get(ObjectStoreSettings.PATH_STYLE).orElse(endpoint.isPresent());
         var service = endpoint.orElseGet(() -> URI.create("https://s3." + region + ".amazonaws.com"));
-        var proxy = HttpProxy.choose(
-                isPathStyle ? service : withBucket(service, bucket),
-                settings.get(ObjectStoreSettings.PROXY),
-                System.getenv());
+        var target = isPathStyle ? service : withBucket(service, bucket);
+        var proxy = HttpProxy.choose(target, settings.get(ObjectStoreSettings.PROXY), System.getenv());
+        var caFile = settings.get(ObjectStoreSettings.CA_FILE);
         return new S3Settings(
-                endpoint.orElse(null),
-                region,
-                isPathStyle,
-                credentials(settings),
-                proxy.orElse(null),
-                settings.get(ObjectStoreSettings.CA_FILE));
+                endpoint.orElse(null), region, isPathStyle, credentials(settings), proxy.orElse(null), caFile);
     }
 
     /// The bucket stays in the path if it makes no valid host name, as with an IP address.

@@ -3,6 +3,7 @@ package io.millrace.store.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Digests;
 import io.millrace.store.BodyStream;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.RequestProgress;
@@ -11,8 +12,6 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,12 +93,8 @@ final class S3Uploads {
     }
 
     private static String md5(ObjectBody body, RequestProgress progress) throws IOException {
-        try {
-            var digest = MessageDigest.getInstance("MD5");
-            new BodyStream(body, progress).transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            return Base64.getEncoder().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
-        }
+        var digest = Digests.md5();
+        new BodyStream(body, progress).transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        return Base64.getEncoder().encodeToString(digest.digest());
     }
 }

@@ -101,11 +101,8 @@ public final class Holds {
                 holds -> Stream.concat(holds.stream(), Stream.of(hold)).toList());
         var text = hold.describe(access.image());
         LOG.error("nothing is deleted in the object store any more, because {}", text);
-        return access.store()
-                .put(
-                        hold.key(access.image().clusterId()),
-                        ObjectBody.of((text + "\n").getBytes(StandardCharsets.UTF_8)),
-                        access.loop());
+        var body = ObjectBody.of((text + "\n").getBytes(StandardCharsets.UTF_8));
+        return access.store().put(hold.key(access.image().clusterId()), body, access.loop());
     }
 
     /// Places a hold after a read has not found an object. The leader of the partition then checks all its objects.

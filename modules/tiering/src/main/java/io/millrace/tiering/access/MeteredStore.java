@@ -63,12 +63,8 @@ public final class MeteredStore implements ObjectStore {
     }
 
     public Usage usage() {
-        return new Usage(
-                puts.count().sum() + lists.count().sum(),
-                gets.count().sum(),
-                failures.sum(),
-                uploadedBytes.sum(),
-                downloadedBytes.sum());
+        long putsAndLists = puts.count().sum() + lists.count().sum();
+        return new Usage(putsAndLists, gets.count().sum(), failures.sum(), uploadedBytes.sum(), downloadedBytes.sum());
     }
 
     @Override

@@ -104,11 +104,7 @@ final class BackupAdoption {
     }
 
     private Task<?> send(StoreCommand command) {
-        return controller
-                .apply(command)
-                .then(response -> response instanceof ControllerResponse.Refused refused
-                        ? Task.failed(refused.message())
-                        : Task.done());
+        return controller.apply(command).then(ControllerResponse::unlessRefused);
     }
 
     private void report(String problem) {

@@ -12,8 +12,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -142,15 +140,8 @@ public final class BackupCodec {
                 in.longNumber(),
                 in.list(() -> group(in, version)),
                 new SchemaRecords(in.uuid(), in.longNumber(), in.list(() -> record(in))),
-                version == FIRST_VERSION ? null : in.optional(() -> settings(in)),
+                version == FIRST_VERSION ? null : in.optional(() -> in.map(in::text, in::text)),
                 version > VERSION_WITHOUT_HISTORY ? RecentHistoryCodec.read(in) : null);
-    }
-
-    private static Map<String, String> settings(FieldReader in) {
-        var settings = new TreeMap<String, String>();
-        for (var setting : in.list(() -> Map.entry(in.text(), in.text())))
-            settings.put(setting.getKey(), setting.getValue());
-        return settings;
     }
 
     private static GroupOffsets group(FieldReader in, int version) {

@@ -97,11 +97,7 @@ final class BackupFollower {
     }
 
     private Task<?> send(ControllerCommand command) {
-        return controller
-                .apply(command)
-                .then(response -> response instanceof ControllerResponse.Refused refused
-                        ? Task.failed(refused.message())
-                        : Task.done());
+        return controller.apply(command).then(ControllerResponse::unlessRefused);
     }
 
     private void reportHidden(List<String> names) {

@@ -189,26 +189,21 @@ public final class ClusterFlush {
         var request = PrivateTag.STORAGE.add(
                 StorageCodec.encode(new StorageQuery.Upload(targets)),
                 new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        return cluster.send(
-                        node,
-                        ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                        0,
-                        request,
-                        ListPartitionReassignmentsResponseData.class)
-                .map(response -> {
-                    var answer = response.flatMap(PrivateTag.STORAGE::find)
-                            .map(StorageCodec::decodeAnswer)
-                            .orElse(null);
-                    if (answer instanceof StorageAnswer.Uploading(var partitions)) partitions.forEach(this::onProgress);
-                    else {
-                        var problem = answer instanceof StorageAnswer.Failed failed
-                                ? "node %d refuses: %s".formatted(node, failed.reason())
-                                : "node %d does not respond".formatted(node);
-                        for (var target : targets)
-                            Objects.requireNonNull(pending.get(target.partition())).problem = problem;
-                    }
-                    return true;
-                });
+        var sent = cluster.send(
+                node, ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, request, ListPartitionReassignmentsResponseData.class);
+        return sent.map(response -> {
+            var answer = response.flatMap(PrivateTag.STORAGE::find)
+                    .map(StorageCodec::decodeAnswer)
+                    .orElse(null);
+            if (answer instanceof StorageAnswer.Uploading(var partitions)) partitions.forEach(this::onProgress);
+            else {
+                var problem = answer instanceof StorageAnswer.Failed failed
+                        ? "node %d refuses: %s".formatted(node, failed.reason())
+                        : "node %d does not respond".formatted(node);
+                for (var target : targets) Objects.requireNonNull(pending.get(target.partition())).problem = problem;
+            }
+            return true;
+        });
     }
 
     private void onProgress(UploadProgress progress) {

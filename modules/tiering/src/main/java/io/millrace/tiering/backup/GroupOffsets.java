@@ -26,12 +26,10 @@ public record GroupOffsets(String group, boolean isShareGroup, List<Entry> offse
     }
 
     static GroupOffsets ofConsumerGroup(String group, List<CommitSet.Offset> offsets) {
-        return new GroupOffsets(
-                group,
-                false,
-                offsets.stream()
-                        .map(offset -> new Entry(offset.partition(), offset.offset(), offset.metadata()))
-                        .toList());
+        var entries = offsets.stream()
+                .map(offset -> new Entry(offset.partition(), offset.offset(), offset.metadata()))
+                .toList();
+        return new GroupOffsets(group, false, entries);
     }
 
     /// The offsets of the consumer groups among `groups`, by name.

@@ -103,11 +103,9 @@ public final class NewerBackups {
     }
 
     private List<BackupKey> report(List<BackupKey> newer) {
-        access.holds()
-                .onCompared(
-                        newer.isEmpty()
-                                ? null
-                                : Instant.ofEpochMilli(newer.getFirst().wallMs()));
+        var newerTime =
+                newer.isEmpty() ? null : Instant.ofEpochMilli(newer.getFirst().wallMs());
+        access.holds().onCompared(newerTime);
         if (found.isEmpty() && !newer.isEmpty())
             LOG.error("the object store cannot be used: {}", access.holds().problem(access));
         if (!found.containsAll(newer)) foundNs = access.nowNs();

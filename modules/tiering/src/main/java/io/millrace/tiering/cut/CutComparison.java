@@ -71,10 +71,9 @@ public final class CutComparison {
         var intervals = new ArrayList<CutHistory.Interval>();
         for (var interval : history.intervals()) {
             interval.sets().stream().filter(set -> !set.isSealed()).forEach(changes::add);
-            intervals.add(new CutHistory.Interval(
-                    interval.fromMs(),
-                    interval.toMs(),
-                    interval.sets().stream().filter(CommitSet::isSealed).toList()));
+            var sealedSets =
+                    interval.sets().stream().filter(CommitSet::isSealed).toList();
+            intervals.add(new CutHistory.Interval(interval.fromMs(), interval.toMs(), sealedSets));
         }
         cut.sample().partitions().forEach(this::comparePartition);
         cut.groups().forEach(this::compareGroup);
@@ -124,11 +123,8 @@ public final class CutComparison {
 
     /// A partition without a position had no transactions, in particular not in what it had uploaded.
     private TransactionPosition positionBefore(PartitionId id, long plainEnd) {
-        return history.positions()
-                .getOrDefault(
-                        id,
-                        TransactionPosition.plain(
-                                Math.max(plainEnd, previous.logs().of(id).endOffset())));
+        long endOffset = Math.max(plainEnd, previous.logs().of(id).endOffset());
+        return history.positions().getOrDefault(id, TransactionPosition.plain(endOffset));
     }
 
     private CommitSet.Change change(PartitionId id, TransactionPosition before, TransactionPosition after) {

@@ -95,11 +95,9 @@ public record CutHistory(
 
     private static Interval merge(Interval older, Interval newer) {
         var all = Stream.concat(older.sets().stream(), newer.sets().stream()).toList();
-        return new Interval(
-                older.fromMs(),
-                newer.toMs(),
-                CommitSet.connect(all).stream()
-                        .map(sets -> CommitSet.union(sets, true))
-                        .toList());
+        var connected = CommitSet.connect(all).stream()
+                .map(sets -> CommitSet.union(sets, true))
+                .toList();
+        return new Interval(older.fromMs(), newer.toMs(), connected);
     }
 }

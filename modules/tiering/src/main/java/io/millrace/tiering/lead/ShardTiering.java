@@ -90,19 +90,12 @@ public final class ShardTiering implements WakeSchedule.Duty {
         var manifests = new Manifests(access, shared.loopCount());
         var downloads = new Downloads(access, shared.downloadRate(), shared.downloadPace(), shared.loopCount());
         this.access = access;
-        this.context = new WriteContext(
-                access,
-                manifests,
-                downloads,
-                new ObjectWriter(access, shared.uploadRate(), shared.uploadPace()),
-                new Garbage(access));
+        var objectWriter = new ObjectWriter(access, shared.uploadRate(), shared.uploadPace());
+        this.context = new WriteContext(access, manifests, downloads, objectWriter, new Garbage(access));
         this.reader = new StoreReader(access, manifests, downloads, shared.loopCount());
+        long maxBytes = (long) MAX_TRANSFERRED_OBJECTS * access.config().sizes().objectBytes();
         this.turns = new PartitionLeader.Turns(
-                new Permits(MAX_CHANGES),
-                new Permits(
-                        (long) MAX_TRANSFERRED_OBJECTS * access.config().sizes().objectBytes()),
-                new Permits(1),
-                shared.isCompacting());
+                new Permits(MAX_CHANGES), new Permits(maxBytes), new Permits(1), shared.isCompacting());
     }
 
     /// Runs on the loop, once.

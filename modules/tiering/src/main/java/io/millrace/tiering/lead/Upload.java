@@ -204,9 +204,7 @@ final class Upload {
         if (open.isEmpty() || endOffset <= before.endOffset()) return ManifestChange.interrupted();
         change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(before.endOffset(), endOffset)));
         var compaction = new ManifestSummary.Compaction(compactedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
-        return change.commit(
-                before,
-                new ManifestChange.Outcome(0, open.get().tiers().epochOf(endOffset - 1), compaction),
-                this::copying);
+        var outcome = new ManifestChange.Outcome(0, open.get().tiers().epochOf(endOffset - 1), compaction);
+        return change.commit(before, outcome, this::copying);
     }
 }

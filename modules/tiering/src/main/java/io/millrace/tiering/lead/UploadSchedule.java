@@ -69,10 +69,8 @@ final class UploadSchedule {
 
     /// A lag that the topic asks for comes before the limit on losses.
     private long overdueMs(Partition partition, SegmentSpan segment, long nowNs) {
-        return waitedMs(segment, nowNs)
-                - Math.max(
-                        config.uploadWait().toMillis(),
-                        partition.tiers().settings().copyLagMs());
+        long copyLagMs = partition.tiers().settings().copyLagMs();
+        return waitedMs(segment, nowNs) - Math.max(config.uploadWait().toMillis(), copyLagMs);
     }
 
     private long waitedMs(SegmentSpan segment, long nowNs) {

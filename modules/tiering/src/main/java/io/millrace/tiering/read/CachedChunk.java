@@ -82,13 +82,8 @@ final class CachedChunk {
                         .toList()
                 : List.<AbortedTransaction>of();
         boolean endsEarly = length == available && chunk.endOffset() < offsets.end();
-        return new LogSlice(
-                first.baseOffset(),
-                -1,
-                transactions,
-                new FileSlice(file, first.positionBytes(), length),
-                endsEarly,
-                null);
+        var bytes = new FileSlice(file, first.positionBytes(), length);
+        return new LogSlice(first.baseOffset(), -1, transactions, bytes, endsEarly, null);
     }
 
     /// Up to the last mark within `maxBytes`, so that no bytes are sent in vain; `maxBytes` if that leaves little.

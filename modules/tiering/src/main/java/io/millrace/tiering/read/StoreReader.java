@@ -135,13 +135,8 @@ public final class StoreReader implements RemoteReader {
     public Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange offsets) {
         var summary = partition.tiers().remote().objects();
         if (summary == null) return Promise.completed(TimeResult.NONE);
-        var search = new RemoteTimeSearch(
-                partition.id(),
-                timestampMs,
-                offsets,
-                manifests,
-                downloads,
-                access.context().codecs().reader());
+        var reader = access.context().codecs().reader();
+        var search = new RemoteTimeSearch(partition.id(), timestampMs, offsets, manifests, downloads, reader);
         return timeSearches.run(isWanted -> search.run(summary.manifest(), isWanted));
     }
 

@@ -182,12 +182,9 @@ final class VerificationStep {
     private record Subject(Cursor.Named at, String key, long sizeBytes, OffsetRange offsets) {
 
         StorageFinding finding(StorageFinding.Kind kind, String reason) {
-            return new StorageFinding(
-                    kind,
-                    key,
-                    sizeBytes,
-                    "offsets %d to %d of %s-%d cannot be read: %s"
-                            .formatted(offsets.first(), offsets.end() - 1, at.topic(), at.partition(), reason));
+            var detail = "offsets %d to %d of %s-%d cannot be read: %s"
+                    .formatted(offsets.first(), offsets.end() - 1, at.topic(), at.partition(), reason);
+            return new StorageFinding(kind, key, sizeBytes, detail);
         }
     }
 

@@ -100,9 +100,7 @@ final class LaterManifestSearch {
 
     private static ManifestSummary summary(ObjectRef ref, Manifest manifest) {
         var totals = manifest.totals();
-        return manifest.summary(
-                ref,
-                manifest.epochOf(totals.offsets().end() - 1),
-                new ManifestSummary.Compaction(totals.offsets().first(), totals.bytes(), 0, totals.purgeMs()));
+        var compaction = new ManifestSummary.Compaction(totals.offsets().first(), totals.bytes(), 0, totals.purgeMs());
+        return manifest.summary(ref, manifest.epochOf(totals.offsets().end() - 1), compaction);
     }
 }

@@ -82,10 +82,8 @@ public final class RestoredLog {
         var uncompacted = new ManifestSummary.Compaction(
                 offsets.first(), totals.bytes(), objects.getFirst().times().firstAppendMs(), totals.purgeMs());
         replacement = new StoredObjects.Contents(ref, manifest, List.copyOf(objects));
-        remote = new RemoteLog(
-                remote.version(),
-                Math.max(remote.startOffset(), offsets.first()),
-                manifest.summary(ref, manifest.epochOf(offsets.end() - 1), uncompacted));
+        var summary = manifest.summary(ref, manifest.epochOf(offsets.end() - 1), uncompacted);
+        remote = new RemoteLog(remote.version(), Math.max(remote.startOffset(), offsets.first()), summary);
     }
 
     private List<Page> pagesOf(List<RemoteObject> objects) {

@@ -126,11 +126,8 @@ final class TailRewrite {
             records.put(markers.get(i).bytes());
         }
         var content = new ChunkContent(records.flip(), aborted);
-        objects.add(newObject(
-                content,
-                new OffsetRange(end, end + markers.size()),
-                objects.getLast().times(),
-                () -> Task.of(content)));
+        var offsets = new OffsetRange(end, end + markers.size());
+        objects.add(newObject(content, offsets, objects.getLast().times(), () -> Task.of(content)));
     }
 
     private RemoteObject newObject(
@@ -140,12 +137,9 @@ final class TailRewrite {
         var batches = content.batches();
         long maxTimestampMs =
                 batches.stream().mapToLong(RecordBatch::maxTimestampMs).max().orElseThrow();
+        int recordBytes = content.records().remaining();
         var chunk = new Chunk(
-                batches.getLast().endOffset(),
-                content.records().remaining(),
-                content.aborted().size(),
-                ref.crc(),
-                maxTimestampMs);
+                batches.getLast().endOffset(), recordBytes, content.aborted().size(), ref.crc(), maxTimestampMs);
         return new RemoteObject(ref.id(), offsets, times, false, List.of(chunk));
     }
 }

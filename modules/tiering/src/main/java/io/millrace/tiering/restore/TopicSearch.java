@@ -58,10 +58,8 @@ final class TopicSearch {
     Task<Optional<TopicSource>> run() {
         var searched = stored.allContents().then(contents -> {
             allBackups = contents.until(Long.MAX_VALUE);
-            return Task.forEach(
-                    contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE)),
-                    () -> found == null,
-                    this::read);
+            var candidates = contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE));
+            return Task.forEach(candidates, () -> found == null, this::read);
         });
         return searched.then(_ -> {
             var source = found == null ? nameless : found;

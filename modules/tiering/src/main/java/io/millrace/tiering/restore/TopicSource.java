@@ -46,11 +46,9 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
                 .toList();
         var defaults = new TopicCommand.CreationDefaults(
                 1, access.context().serverValues().apply(image).get(ServerSettings.REPLICATION_FACTOR));
-        return new TopicCommand.CreateTopics(
-                List.of(new TopicCommand.NewTopic(name, id, topic.partitions().size(), factor, List.of(), entries)),
-                defaults,
-                image.topics().size(),
-                false);
+        var newTopics =
+                List.of(new TopicCommand.NewTopic(name, id, topic.partitions().size(), factor, List.of(), entries));
+        return new TopicCommand.CreateTopics(newTopics, defaults, image.topics().size(), false);
     }
 
     /// A default that has changed since the backup must not delete the restored records.

@@ -28,11 +28,9 @@ public record ObjectWriter(StoreAccess access, ByteRateLimiter rate, TransferPac
     /// @param body           not empty; it must stay readable until the promise completes
     /// @param isWorthWaiting whether to go on trying while the store is unavailable
     public Task<?> write(String key, ObjectBody body, BooleanSupplier isWorthWaiting) {
-        return access.after(rate.delayNs(
-                        access.nowNs(),
-                        body.sizeBytes(),
-                        access.config().limits().uploadBytesPerSecond()))
-                .then(_ -> attempt(key, new PacedBody(body, pace), isWorthWaiting, 1));
+        long delayNs = rate.delayNs(
+                access.nowNs(), body.sizeBytes(), access.config().limits().uploadBytesPerSecond());
+        return access.after(delayNs).then(_ -> attempt(key, new PacedBody(body, pace), isWorthWaiting, 1));
     }
 
     private Task<?> attempt(String key, ObjectBody body, BooleanSupplier isWorthWaiting, int number) {

@@ -81,10 +81,6 @@ public final class ClassicGroupUpdate {
         return expectedSyncs;
     }
 
-    boolean hasMembers() {
-        return size > 0;
-    }
-
     boolean haveAllJoined() {
         return size == joiningCount && pendingMemberCount() == 0;
     }
@@ -242,10 +238,8 @@ public final class ClassicGroupUpdate {
     }
 
     void startSession(String memberId, int timeoutMs) {
-        setTimer(
-                TimerKeys.session(group.id(), memberId),
-                timeoutMs,
-                new GroupCommand.SessionTimeout(group.id(), memberId));
+        var timeout = new GroupCommand.SessionTimeout(group.id(), memberId);
+        setTimer(TimerKeys.session(group.id(), memberId), timeoutMs, timeout);
     }
 
     void setTimer(String key, long delayMs, GroupCommand command) {
@@ -276,5 +270,10 @@ public final class ClassicGroupUpdate {
         if (member == null) return;
         if (member.isJoining()) joiningCount += change;
         if (member.pendingRequests().isSyncExpected()) expectedSyncs += change;
+    }
+
+    /// Changes the details of the rebalance in progress, but not the time at which it began.
+    public void continueRebalance(ClassicGroupState.PreparingRebalance state) {
+        setMetadata(metadata().withState(state, metadata().stateSinceMs()), "");
     }
 }

@@ -172,12 +172,7 @@ public final class JoinGroupRules {
     private void addMember(String memberId) {
         if (update.metadata().state() instanceof ClassicGroupState.PreparingRebalance preparing
                 && preparing.isInitial()) {
-            update.setMetadata(
-                    update.metadata()
-                            .withState(
-                                    new ClassicGroupState.PreparingRebalance(true, true),
-                                    update.metadata().stateSinceMs()),
-                    "");
+            update.continueRebalance(new ClassicGroupState.PreparingRebalance(true, true));
         }
         var pendingRequests = new PendingRequests(join.token(), PendingRequests.NO_TOKEN, true, false);
         update.add(new ClassicGroupMember(
@@ -213,11 +208,9 @@ public final class JoinGroupRules {
     /// instance takes over the member's assignment without a rebalance.
     private void replaceStaticMember(ClassicGroupMember previous, String newId) {
         var formerLeader = RebalanceRules.leaderId(update.metadata());
-        var pendingRequests = new PendingRequests(
-                PendingRequests.NO_TOKEN,
-                PendingRequests.NO_TOKEN,
-                false,
-                previous.pendingRequests().isSyncExpected());
+        boolean isSyncExpected = previous.pendingRequests().isSyncExpected();
+        var pendingRequests =
+                new PendingRequests(PendingRequests.NO_TOKEN, PendingRequests.NO_TOKEN, false, isSyncExpected);
         var replacement = previous.withId(newId).with(join.options()).with(pendingRequests);
         boolean isStable = update.metadata().state() instanceof ClassicGroupState.Stable;
         if (isStable

@@ -75,12 +75,7 @@ public final class RebalanceRules {
         var group = update.group().id();
         int delayMs = Math.min(update.config().sessions().initialRebalanceDelayMs(), delay.remainingMs());
         int remainingMs = Math.max(delay.remainingMs() - delay.waitedMs(), 0);
-        update.setMetadata(
-                update.metadata()
-                        .withState(
-                                new ClassicGroupState.PreparingRebalance(true, false),
-                                update.metadata().stateSinceMs()),
-                "");
+        update.continueRebalance(new ClassicGroupState.PreparingRebalance(true, false));
         update.setTimer(TimerKeys.join(group), delayMs, new InitialRebalanceDelayOver(group, delayMs, remainingMs));
     }
 
@@ -161,10 +156,8 @@ public final class RebalanceRules {
             update.startSession(member);
         }
         var group = update.group().id();
-        update.setTimer(
-                TimerKeys.sync(group),
-                update.rebalanceTimeoutMs(),
-                new SyncDeadline(group, update.metadata().generation()));
+        var deadline = new SyncDeadline(group, update.metadata().generation());
+        update.setTimer(TimerKeys.sync(group), update.rebalanceTimeoutMs(), deadline);
     }
 
     /// The JoinGroup response for a member; the leader gets the list of all members.

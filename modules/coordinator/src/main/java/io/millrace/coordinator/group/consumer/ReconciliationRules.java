@@ -83,11 +83,9 @@ public final class ReconciliationRules {
         var topics = update.subscribedIds(member);
         var unsubscribed = current.assigned().filterTopics(topics, false);
         if (unsubscribed.isEmpty()) return current;
+        var retained = current.assigned().filterTopics(topics, true);
         return current.advanceTo(
-                current.epoch(),
-                State.REVOKING,
-                current.assigned().filterTopics(topics, true),
-                current.revoking().with(unsubscribed));
+                current.epoch(), State.REVOKING, retained, current.revoking().with(unsubscribed));
     }
 
     /// Whether the member may still own some of `partitions`. If it does not report what it owns, it may.

@@ -49,13 +49,9 @@ public final class CopiedOffsetRules {
         var codes = new ArrayList<PartitionCode>();
         for (var copy : commit.offsets()) {
             var metadata = Objects.requireNonNullElse(copy.metadata(), "");
-            var offset = new CommittedOffset(
-                    copy.offset(),
-                    CommittedOffset.COPIED,
-                    RecordSizeLimits.fits(metadata) ? metadata : "",
-                    nowMs,
-                    -1,
-                    copy.topicId());
+            var keptMetadata = RecordSizeLimits.fits(metadata) ? metadata : "";
+            var offset =
+                    new CommittedOffset(copy.offset(), CommittedOffset.COPIED, keptMetadata, nowMs, -1, copy.topicId());
             boolean isKept = group != null && hasOwnOffset(group, copy) && !replacesOwn(group, copy);
             if (!isKept
                     && (group == null || !isCurrent(group.offsets().committed(copy.topic(), copy.partition()), offset)))

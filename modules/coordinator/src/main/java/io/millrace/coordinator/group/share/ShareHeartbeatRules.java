@@ -82,11 +82,9 @@ public final class ShareHeartbeatRules {
         }
         if (known == null && heartbeat.epoch() != ConsumerGroupMember.JOIN_GROUP_EPOCH) return unknownMember(heartbeat);
         if (known != null && !known.acceptsEpoch(heartbeat.epoch())) {
-            return new Refused(
-                    Errors.FENCED_MEMBER_EPOCH,
-                    "the member sent epoch %d, but is in epoch %d"
-                            .formatted(
-                                    heartbeat.epoch(), known.currentAssignment().epoch()));
+            var reason = "the member sent epoch %d, but is in epoch %d"
+                    .formatted(heartbeat.epoch(), known.currentAssignment().epoch());
+            return new Refused(Errors.FENCED_MEMBER_EPOCH, reason);
         }
         if (known == null && ShareStateRules.isBeingDeleted(update)) {
             return new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the offsets of the group are being deleted");
@@ -120,10 +118,8 @@ public final class ShareHeartbeatRules {
     }
 
     private static Metadata mergeMetadata(Metadata before, ShareGroupHeartbeat heartbeat) {
-        return new Metadata(
-                heartbeat.rack() == null ? before.rack() : heartbeat.rack(),
-                heartbeat.client(),
-                heartbeat.topics() == null ? before.topics() : heartbeat.topics());
+        var topics = heartbeat.topics() == null ? before.topics() : heartbeat.topics();
+        return new Metadata(heartbeat.rack() == null ? before.rack() : heartbeat.rack(), heartbeat.client(), topics);
     }
 
     /// The member's target assignment, without topics from which it has unsubscribed since.

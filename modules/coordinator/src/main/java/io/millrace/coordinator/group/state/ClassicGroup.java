@@ -202,13 +202,6 @@ public final class ClassicGroup implements Group {
         metadata = metadataOf(stored);
     }
 
-    /// Removes members and metadata; offsets have their own records.
-    void clear() {
-        clearMembers();
-        pendingMemberIds.clear();
-        metadata = ClassicGroupMetadata.EMPTY;
-    }
-
     /// The group metadata after loading `stored`.
     public static ClassicGroupMetadata metadataOf(GroupStored stored) {
         var protocolType = stored.protocolType().isEmpty() ? null : stored.protocolType();

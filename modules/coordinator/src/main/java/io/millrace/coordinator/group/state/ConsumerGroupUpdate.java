@@ -139,11 +139,8 @@ public final class ConsumerGroupUpdate extends ServerAssignedGroupUpdate<Consume
     @Override
     GroupSpec.Member toSpec(ConsumerGroupMember member, Set<Uuid> topics) {
         var metadata = member.metadata();
-        return new GroupSpec.Member(
-                metadata.instanceId(),
-                metadata.rack(),
-                topics,
-                target(member.id()).filterTopics(topics));
+        var assigned = target(member.id()).filterTopics(topics);
+        return new GroupSpec.Member(metadata.instanceId(), metadata.rack(), topics, assigned);
     }
 
     @Override

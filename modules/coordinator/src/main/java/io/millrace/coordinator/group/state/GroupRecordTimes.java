@@ -48,10 +48,7 @@ public final class GroupRecordTimes {
 
     private static OffsetCommitted convert(OffsetCommitted committed, LongUnaryOperator convert) {
         var offset = committed.offset();
-        return new OffsetCommitted(
-                committed.group(),
-                committed.topic(),
-                committed.partition(),
-                offset.committedAt(convert.applyAsLong(offset.commitTimeMs())));
+        var converted = offset.committedAt(convert.applyAsLong(offset.commitTimeMs()));
+        return new OffsetCommitted(committed.group(), committed.topic(), committed.partition(), converted);
     }
 }

@@ -255,10 +255,8 @@ public abstract sealed class ServerAssignedGroupUpdate<M extends GroupMember>
 
     /// Restarts the member's session timeout.
     public void startSession(M member) {
-        setTimer(
-                TimerKeys.session(group.id(), member.id()),
-                sessionTimeoutMs(member),
-                new GroupCommand.SessionTimeout(group.id(), member.id()));
+        var timeout = new GroupCommand.SessionTimeout(group.id(), member.id());
+        setTimer(TimerKeys.session(group.id(), member.id()), sessionTimeoutMs(member), timeout);
     }
 
     /// How long the member stays in the group without a heartbeat.

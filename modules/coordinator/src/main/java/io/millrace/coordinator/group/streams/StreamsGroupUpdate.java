@@ -172,10 +172,8 @@ final class StreamsGroupUpdate {
 
     /// Restarts the member's session timeout.
     void startSession(String memberId) {
-        effects.add(new Effect.SetTimer<>(
-                TimerKeys.session(group.id(), memberId),
-                config.sessionTimeoutMs(),
-                new GroupCommand.SessionTimeout(group.id(), memberId)));
+        var timeout = new GroupCommand.SessionTimeout(group.id(), memberId);
+        effects.add(new Effect.SetTimer<>(TimerKeys.session(group.id(), memberId), config.sessionTimeoutMs(), timeout));
     }
 
     /// Gives the member its rebalance timeout to revoke tasks, or cancels the deadline if it has none to revoke.

@@ -35,10 +35,8 @@ public final class QuorumRoute {
     }
 
     private static void write(ReplicaState replica, String role, long end, JsonOutput out) {
-        out.startObject()
-                .field("node", replica.replicaId())
-                .field("role", role)
-                .field("lag", Math.max(0, end - replica.logEndOffset()));
+        long lag = Math.max(0, end - replica.logEndOffset());
+        out.startObject().field("node", replica.replicaId()).field("role", role).field("lag", lag);
         if (replica.lastFetchTimestamp() < 0) out.nullField("seconds_since_fetch");
         else
             out.field(

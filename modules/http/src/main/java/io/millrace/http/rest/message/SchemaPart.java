@@ -46,21 +46,18 @@ enum SchemaPart {
         var results = encoder.encode(request.kafka(), topic, subject, json).iterator();
         var encoded = new ArrayList<NewMessage>();
         for (var message : messages) {
-            encoded.add(
-                    in(message) == null
-                            ? message
-                            : switch (results.next()) {
-                                case EncodedRecord.Encoded(var bytes) -> replace(message, bytes);
-                                case DecodedRecord.Mismatch mismatch ->
-                                    throw Problem.invalid(
-                                            "the %s of message %d does not match %s: %s"
-                                                    .formatted(
-                                                            part.word(),
-                                                            encoded.size() + 1,
-                                                            subject,
-                                                            mismatch.message()),
-                                            "no message was written; correct it, and send the request again");
-                            });
+            if (in(message) == null) {
+                encoded.add(message);
+                continue;
+            }
+            switch (results.next()) {
+                case EncodedRecord.Encoded(var bytes) -> encoded.add(replace(message, bytes));
+                case DecodedRecord.Mismatch mismatch ->
+                    throw Problem.invalid(
+                            "the %s of message %d does not match %s: %s"
+                                    .formatted(part.word(), encoded.size() + 1, subject, mismatch.message()),
+                            "no message was written; correct it, and send the request again");
+            }
         }
         return encoded;
     }

@@ -146,13 +146,8 @@ public final class SearchRoute implements Route {
         reachable.keySet().retainAll(partitions);
         reachable.keySet().retainAll(firsts.keySet());
         requireAny(topic, partitions, reachable.keySet());
-        var result = new MessageSearch(
-                        MessageDecoding.of(request, decoder),
-                        topic.name(),
-                        order,
-                        filter,
-                        notBefore(request, firsts),
-                        reachable)
+        var decoding = MessageDecoding.of(request, decoder);
+        var result = new MessageSearch(decoding, topic.name(), order, filter, notBefore(request, firsts), reachable)
                 .run(max);
         partitions.removeAll(reachable.keySet());
         partitions.addAll(result.missing());

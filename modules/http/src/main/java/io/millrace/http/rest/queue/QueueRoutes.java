@@ -56,10 +56,8 @@ public final class QueueRoutes {
 
     /// `PATCH queues/{queue}`
     public static RestResponse change(RestRequest request) throws Problem, IOException, InterruptedException {
-        var plan = QueueChanges.plan(
-                request.kafka(),
-                request.parameter("queue"),
-                QueueBodies.parseChange(request.body().array()));
+        var change = QueueBodies.parseChange(request.body().array());
+        var plan = QueueChanges.plan(request.kafka(), request.parameter("queue"), change);
         return DryRun.run(request, plan, QueueRoutes::describe);
     }
 

@@ -61,11 +61,8 @@ public final class Problem extends Exception {
     ///
     /// @param hasKey whether the request has the header [#IDEMPOTENCY_KEY]
     public static Problem unanswered(String detail, boolean hasKey) {
-        return of(
-                504,
-                "no answer",
-                detail + "; the request may have been carried out",
-                hasKey ? "repeat it with the same " + IDEMPOTENCY_KEY : "check before you repeat it");
+        var advice = hasKey ? "repeat it with the same " + IDEMPOTENCY_KEY : "check before you repeat it";
+        return of(504, "no answer", detail + "; the request may have been carried out", advice);
     }
 
     /// The same for a request that changes nothing.

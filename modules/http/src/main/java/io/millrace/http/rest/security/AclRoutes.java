@@ -118,9 +118,7 @@ public final class AclRoutes {
     private static <E extends Enum<E>> E one(Fields fields, String name, List<E> all) throws Problem {
         var text = required(fields, name);
         for (var value : all) if (lower(value).equals(text)) return value;
-        throw Problem.invalid(
-                "%s is not '%s'".formatted(name, text),
-                "it is one of "
-                        + String.join(", ", all.stream().map(AclRoutes::lower).toList()));
+        var choices = all.stream().map(AclRoutes::lower).toList();
+        throw Problem.invalid("%s is not '%s'".formatted(name, text), "it is one of " + String.join(", ", choices));
     }
 }

@@ -48,12 +48,8 @@ public record AmqpEndpoint(
         if (port > MAX_PORT) throw new IllegalArgumentException(port + " is not a port");
         var path = Objects.requireNonNullElse(parts.group("vhost"), "");
         var virtualHost = path.isEmpty() ? "/" : URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
-        return new AmqpEndpoint(
-                parts.group("host"),
-                port,
-                virtualHost,
-                config,
-                hasTls ? TlsClients.of(config, parts.group("host")) : null);
+        var tls = hasTls ? TlsClients.of(config, parts.group("host")) : null;
+        return new AmqpEndpoint(parts.group("host"), port, virtualHost, config, tls);
     }
 
     /// A factory whose connections go here, and log in.

@@ -53,12 +53,8 @@ final class Outbound implements Direction {
             QueueCreation.create(
                     parts.kafka(), new NewQueue(group, parts.spec().local(), null, null, QueueSettings.NONE));
         source.subscribe(hasOwnQueue ? List.of(parts.spec().local()) : topicsOfQueue());
-        return new OutboundFlow(
-                source,
-                publisher,
-                parts.route(hasOwnQueue ? topic() : group),
-                new ExchangeAliases(parts.topology(), parts.spec().remote()),
-                parts.counts());
+        var aliases = new ExchangeAliases(parts.topology(), parts.spec().remote());
+        return new OutboundFlow(source, publisher, parts.route(hasOwnQueue ? topic() : group), aliases, parts.counts());
     }
 
     private String topic() throws ClientException {
@@ -80,11 +76,8 @@ final class Outbound implements Direction {
         // the dead letters of another queue may be those of its workers
         if (dead == 0 || (!hasOwnQueue && parts.lastRefusal().isEmpty()))
             return new Measurement(lagOf(counts), List.of());
-        return new Measurement(
-                lagOf(counts),
-                List.of(new Trouble(
-                        "records that were not published are dead letters: %d%s".formatted(dead, parts.lastRefusal()),
-                        "millrace queue redrive " + group)));
+        var reason = "records that were not published are dead letters: %d%s".formatted(dead, parts.lastRefusal());
+        return new Measurement(lagOf(counts), List.of(new Trouble(reason, "millrace queue redrive " + group)));
     }
 
     private static @Nullable Lag lagOf(QueueCounts counts) {

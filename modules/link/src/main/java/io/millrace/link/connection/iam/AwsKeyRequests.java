@@ -30,10 +30,8 @@ public final class AwsKeyRequests {
                 ? DefaultCredentialsProvider.builder().build()
                 : ProfileCredentialsProvider.create(profile)) {
             var found = provider.resolveCredentials();
-            return new AwsKeys(
-                    found.accessKeyId(),
-                    found.secretAccessKey(),
-                    found instanceof AwsSessionCredentials session ? session.sessionToken() : "");
+            var sessionToken = found instanceof AwsSessionCredentials session ? session.sessionToken() : "";
+            return new AwsKeys(found.accessKeyId(), found.secretAccessKey(), sessionToken);
         } catch (SdkException e) { // its message lists the node's profiles
             throw new IOException(
                     profile == null

@@ -36,10 +36,8 @@ sealed interface Slot {
 
         @Override
         public List<Subschema> schemasIn(Subschema container) {
-            return select(
-                    container,
-                    container.members("properties").get(name),
-                    expression -> patterns.matches(expression, name));
+            var property = container.members("properties").get(name);
+            return select(container, property, expression -> patterns.matches(expression, name));
         }
     }
 
