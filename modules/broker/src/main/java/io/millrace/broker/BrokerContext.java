@@ -128,13 +128,10 @@ public record BrokerContext(
     }
 
     ShareRequests shareRequests() {
+        var coldReads = new ColdReads(FileTaskRunner.of(shardContext));
+        var reader = shardContext.codecs().reader();
         var context = new DeliveryContext(
-                shares.stateStore(),
-                deadLetters(),
-                new ColdReads(FileTaskRunner.of(shardContext)),
-                shardContext.codecs().reader(),
-                configs,
-                shardContext.clock());
+                shares.stateStore(), deadLetters(), coldReads, reader, configs, shardContext.clock());
         var requests = new ShareRequests(
                 new ShareDeliveries(
                         shards, context, new DeliveryMetrics(shardContext.metrics()), LookaheadMemory.forHeap()),

@@ -72,27 +72,19 @@ public final class DiskSpace {
 
     /// Registers the metrics and starts checking every second.
     public void start(Metrics metrics) {
-        var logDir = dir.toString();
-        metrics.gauge(
-                "millrace_disk_free_bytes",
-                "Free space on the disk of a log directory",
-                this::freeBytes,
-                "dir",
-                logDir);
-        metrics.gauge(
-                "millrace_disk_size_bytes", "Size of the disk of a log directory", () -> totalBytes, "dir", logDir);
+        String[] labels = {"dir", dir.toString()};
+        metrics.gauge("millrace_disk_free_bytes", "Free space on the disk of a log directory", this::freeBytes, labels);
+        metrics.gauge("millrace_disk_size_bytes", "Size of the disk of a log directory", () -> totalBytes, labels);
         metrics.gauge(
                 "millrace_disk_reserve_bytes",
                 "Space on the disk of a log directory that producers may not use",
                 () -> reserveBytes,
-                "dir",
-                logDir);
+                labels);
         metrics.gauge(
                 "millrace_disk_full",
                 "Whether produce requests are rejected because the disk is full: 0 or 1",
                 () -> isFull ? 1 : 0,
-                "dir",
-                logDir);
+                labels);
         scheduleCheck();
     }
 

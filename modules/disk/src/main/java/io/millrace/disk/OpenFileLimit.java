@@ -31,14 +31,13 @@ public final class OpenFileLimit {
     }
 
     public void registerMetrics(Metrics metrics, Path dir) {
-        var logDir = dir.toString();
-        metrics.gauge("millrace_log_open_files", "Open files of a log directory", this::openFiles, "dir", logDir);
+        String[] labels = {"dir", dir.toString()};
+        metrics.gauge("millrace_log_open_files", "Open files of a log directory", this::openFiles, labels);
         metrics.gauge(
                 "millrace_log_open_files_limit",
                 "How many files of a log directory may be open",
                 () -> maxOpenFiles,
-                "dir",
-                logDir);
+                labels);
     }
 
     /// The cache of the logs that belong to `loop`; use it on that event loop only.

@@ -174,14 +174,10 @@ public final class LinkRuntime {
         var cluster = clusters.of(first);
         var duties = new LinkDuties(cluster, opener, () -> Optional.ofNullable(bridges));
         var groups = new GroupGate(cluster, opener);
-        var created = new Parts(
-                clusters,
-                mirrors,
-                duties,
-                new LinkAdmin(cluster, opener, duties),
-                new ForwardedCreation(cluster, opener),
-                new QueryAnswers(cluster, shards, mirrors, duties, groups),
-                groups);
+        var admin = new LinkAdmin(cluster, opener, duties);
+        var creation = new ForwardedCreation(cluster, opener);
+        var answers = new QueryAnswers(cluster, shards, mirrors, duties, groups);
+        var created = new Parts(clusters, mirrors, duties, admin, creation, answers, groups);
         parts = created;
         return created;
     }

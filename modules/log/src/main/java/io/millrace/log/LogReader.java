@@ -241,13 +241,10 @@ public final class LogReader {
         if (readable.availableBytes() <= 0 || isTooLarge) return NOTHING;
         int length = Math.min(readable.availableBytes(), Math.max(first.sizeBytes(), readable.lengthBytes()));
         boolean endsEarly = length == readable.availableBytes() && readable.endOffset() < request.endOffset();
-        return new LogReadResult.Bytes(new LogSlice(
-                first.baseOffset(),
-                length == readable.availableBytes() ? readable.endOffset() : -1,
-                readable.abortedTransactions(),
-                new FileSlice(readable.file(), first.positionBytes(), length),
-                endsEarly,
-                headers));
+        long sliceEnd = length == readable.availableBytes() ? readable.endOffset() : -1;
+        var bytes = new FileSlice(readable.file(), first.positionBytes(), length);
+        return new LogReadResult.Bytes(
+                new LogSlice(first.baseOffset(), sliceEnd, readable.abortedTransactions(), bytes, endsEarly, headers));
     }
 
     private @Nullable PrefetchedRange findPrefetched(Segment segment, ReadRequest request) {

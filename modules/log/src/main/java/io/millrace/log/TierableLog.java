@@ -35,12 +35,10 @@ public final class TierableLog {
                 segments.abortedTransactionLookup(components.partitionDir().disk(), offset, end);
         // the export reads what the page cache may have lost, so what it has must be verified again
         segment.unevictedBytes().clear();
+        var view = segments.view(segment, tail.unwrittenBytes());
+        var offsets = new OffsetRange(offset, end);
         return new BatchExport(
-                segment,
-                segments.view(segment, tail.unwrittenBytes()),
-                new OffsetRange(offset, end),
-                aborted,
-                components.partitionDir().logDir());
+                segment, view, offsets, aborted, components.partitionDir().logDir());
     }
 
     /// Whether the files that an export has read are still those of the log.
@@ -63,12 +61,9 @@ public final class TierableLog {
     /// The segment that contains `offset`; the active segment if `offset` is at or after the end.
     public SegmentSpan segmentAt(long offset) {
         var segment = segments.segmentFor(offset);
-        return new SegmentSpan(
-                new OffsetRange(segment.baseOffset(), segment.endOffset()),
-                segment.sizeBytes(),
-                segment != segments.active(),
-                segment.firstAppendNs(),
-                segment.lastAppendNs());
+        var offsets = new OffsetRange(segment.baseOffset(), segment.endOffset());
+        boolean isClosed = segment != segments.active();
+        return new SegmentSpan(offsets, segment.sizeBytes(), isClosed, segment.firstAppendNs(), segment.lastAppendNs());
     }
 
     /// About how many bytes the records from `offset` on take, if the records of a segment have similar sizes.

@@ -94,12 +94,9 @@ public final class CompactionScheduler {
         }
         var chosen = dirtiest.get();
         var limits = config().limits().dividedBy(context.logDirectories().all().size());
-        shards.call(
-                        chosen.shard(),
-                        firstShard,
-                        target -> compact(target, chosen.id(), limits),
-                        () -> Outcome.LOG_CHANGED)
-                .thenAccept(outcome -> onCompacted(chosen.id(), outcome, tried));
+        var compacted = shards.call(
+                chosen.shard(), firstShard, target -> compact(target, chosen.id(), limits), () -> Outcome.LOG_CHANGED);
+        compacted.thenAccept(outcome -> onCompacted(chosen.id(), outcome, tried));
     }
 
     private Promise<Outcome> compact(Shard shard, PartitionId id, LogCleaner.Limits limits) {

@@ -63,12 +63,10 @@ public final class DormantTiers extends ReplicaTiers {
         long oldestEnd = replica.summary().oldest().endOffset();
         if (!isTiered() || oldestEnd <= logStart()) return LogSummary.NEVER;
         long dueInMs = replica.expiresInMs();
-        return oldestEnd > remote().endOffset()
-                ? dueInMs
-                : Math.min(
-                        dueInMs,
-                        replica.exceedsInMs(
-                                settings().localRetentionMs(), settings().localRetentionBytes()));
+        if (oldestEnd > remote().endOffset()) return dueInMs;
+        return Math.min(
+                dueInMs,
+                replica.exceedsInMs(settings().localRetentionMs(), settings().localRetentionBytes()));
     }
 
     /// Whether it has a closed segment that could be deleted here to free space.

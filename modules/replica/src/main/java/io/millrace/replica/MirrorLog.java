@@ -164,13 +164,9 @@ public final class MirrorLog {
     public long pendingTruncation() {
         if (state() != MirrorState.TRUNCATING) return -1;
         var fork = replication.image().links().partition(partition.id()).fork();
-        return fork != null
-                        && fork.offset()
-                                < Math.max(
-                                        log.endOffset(),
-                                        partition.tiers().remote().endOffset())
-                ? fork.offset()
-                : -1;
+        if (fork == null) return -1;
+        long end = Math.max(log.endOffset(), partition.tiers().remote().endOffset());
+        return fork.offset() < end ? fork.offset() : -1;
     }
 
     /// False if records after `offset` may have left traces before it, or in the object store. How far a log is

@@ -114,12 +114,9 @@ final class PartitionAppender implements PartitionExtension.Host {
         var mode = partition.writeMode();
         if (mode instanceof WriteMode.Followed
                 && !(options.isFromNode() && partition.topic().equals(TopicNameRules.SCHEMAS))) {
-            return refused(
-                    new Refused(
-                            Errors.POLICY_VIOLATION,
-                            "%s is read-only: this cluster follows the object store of another one"
-                                    .formatted(partition.topic())),
-                    release);
+            var readOnly = "%s is read-only: this cluster follows the object store of another one"
+                    .formatted(partition.topic());
+            return refused(new Refused(Errors.POLICY_VIOLATION, readOnly), release);
         }
         if (mode instanceof WriteMode.Mirrored(var mirror)) return forward(mirror, records, options, release);
         var filters = extensions.filters();

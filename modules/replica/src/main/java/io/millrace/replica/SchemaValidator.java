@@ -63,13 +63,12 @@ final class SchemaValidator implements Consumer<LogRecord> {
             return new BatchValidator.Invalid(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
         }
         if (!validator.errors.isEmpty()) return validator.invalid();
-        return validator.undecided == null
-                ? valid
-                : new BatchValidator.Undecided(
-                        batch,
-                        new Refused(
-                                Errors.NOT_ENOUGH_REPLICAS,
-                                "the schemas of the records cannot be read now: " + validator.undecided));
+        if (validator.undecided == null) return valid;
+        return new BatchValidator.Undecided(
+                batch,
+                new Refused(
+                        Errors.NOT_ENOUGH_REPLICAS,
+                        "the schemas of the records cannot be read now: " + validator.undecided));
     }
 
     @Override

@@ -149,4 +149,10 @@ public final class Shards {
             return false;
         }
     }
+
+    /// Asks every shard with [#call], and completes with their answers in the order of [#all].
+    public <T> Promise<List<T>> collect(Shard caller, Function<Shard, T> query, Supplier<T> ifStopped) {
+        return Promise.allOf(
+                all(), shard -> call(shard, caller, owner -> Promise.completed(query.apply(owner)), ifStopped));
+    }
 }

@@ -87,13 +87,10 @@ public final class EffectiveConfig {
     /// @param resource this broker or all brokers; others have no influence
     public ConfigValues changedServerValues(ClusterImage image, ConfigResource resource, Map<String, String> changed) {
         var ofNode = ConfigResource.broker(nodeId);
-        return layers(
-                        image,
-                        withoutInvalid(resource.equals(ofNode) ? changed : image.config(ofNode)),
-                        withoutInvalid(
-                                resource.equals(ConfigResource.ALL_BROKERS)
-                                        ? changed
-                                        : image.config(ConfigResource.ALL_BROKERS)))
+        var nodeSettings = resource.equals(ofNode) ? changed : image.config(ofNode);
+        var sharedSettings =
+                resource.equals(ConfigResource.ALL_BROKERS) ? changed : image.config(ConfigResource.ALL_BROKERS);
+        return layers(image, withoutInvalid(nodeSettings), withoutInvalid(sharedSettings))
                 .values();
     }
 
@@ -194,12 +191,11 @@ public final class EffectiveConfig {
                         return withDefault(
                                 described, key.name(), DeadLetterSettings.defaultTopic(group, layers.values()));
                     var serverKey = GROUP_DEFAULTS.get(key.name());
-                    return serverKey == null
-                            ? described
-                            : withDefault(
-                                    described,
-                                    serverKey.name(),
-                                    layers.describe(serverKey).text());
+                    if (serverKey == null) return described;
+                    return withDefault(
+                            described,
+                            serverKey.name(),
+                            layers.describe(serverKey).text());
                 })
                 .toList();
     }

@@ -48,14 +48,11 @@ public final class ClientListing {
     Promise<ClientQuery.Answer> answer(RequestContext context, ClientQuery query) {
         boolean hasAllUsers = context.access().allowsInCluster(Operation.DESCRIBE);
         var principal = context.principal().toString();
-        var parts = shards.all().stream()
-                .map(shard -> shards.call(
-                        shard,
-                        context.shard(),
-                        owner -> Promise.completed(ofLoop(owner, principal, hasAllUsers)),
-                        () -> new ClientQuery.Answer(List.of(), false, hasAllUsers)))
-                .toList();
-        return Promise.allOf(parts).map(answers -> {
+        var parts = shards.collect(
+                context.shard(),
+                owner -> ofLoop(owner, principal, hasAllUsers),
+                () -> new ClientQuery.Answer(List.of(), false, hasAllUsers));
+        return parts.map(answers -> {
             var byMatch =
                     ClientReport.merge(answers.stream()
                                     .flatMap(each -> each.clients().stream())
@@ -88,16 +85,9 @@ public final class ClientListing {
                                 hasAllUsers || client.identity().principal().equals(principal))
                         .flatMap(client -> client.reportReading(group, topics).stream())
                         .toList();
-        var parts = shards.all().stream()
-                .map(shard -> shards.call(
-                        shard,
-                        context.shard(),
-                        owner -> Promise.completed(ofLoop.apply(owner)),
-                        List::<ReaderReport>of))
-                .toList();
-        return Promise.allOf(parts)
-                .map(all ->
-                        all.stream().flatMap(List::stream).limit(MAX_CLIENTS).toList());
+        var parts = shards.collect(context.shard(), ofLoop, List::<ReaderReport>of);
+        return parts.map(
+                all -> all.stream().flatMap(List::stream).limit(MAX_CLIENTS).toList());
     }
 
     private ClientQuery.Answer ofLoop(Shard shard, String principal, boolean hasAllUsers) {

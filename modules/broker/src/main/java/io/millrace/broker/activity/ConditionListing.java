@@ -45,14 +45,8 @@ public final class ConditionListing {
         if (topic.isEmpty() || !access.allowsForTopic(Operation.DESCRIBE, topic))
             return Promise.completed(new Conditions(List.of(), events));
         var all = ofTopic(context.image(), topic, access);
-        var parts = shards.all().stream()
-                .map(shard -> shards.call(
-                        shard,
-                        context.shard(),
-                        owner -> Promise.completed(ofPartitions(owner, topic)),
-                        List::<WriteObstacle>of))
-                .toList();
-        return Promise.allOf(parts).map(lists -> {
+        var parts = shards.collect(context.shard(), owner -> ofPartitions(owner, topic), List::<WriteObstacle>of);
+        return parts.map(lists -> {
             lists.forEach(all::addAll);
             return new Conditions(all, events);
         });

@@ -96,11 +96,8 @@ public final class AlterConfigsHandlers {
                         .ifPresentOrElse(decided::add, () -> edits.add(edit));
             }
         }
-        return submitUsable(
-                        context,
-                        new Changes<>(edits, ConfigEdits::resource, edit -> findProblem(context, edit)),
-                        usable -> new AlterConfigs(usable, request.validateOnly()),
-                        decided)
+        var requested = new Changes<>(edits, ConfigEdits::resource, edit -> findProblem(context, edit));
+        return submitUsable(context, requested, usable -> new AlterConfigs(usable, request.validateOnly()), decided)
                 .map(outcomes -> new IncrementalAlterConfigsResponseData()
                         .setResponses(outcomes.stream()
                                 .map(outcome -> new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
@@ -173,11 +170,8 @@ public final class AlterConfigsHandlers {
                         .ifPresentOrElse(refused::add, () -> configs.add(change));
             }
         }
-        return submitUsable(
-                        context,
-                        new Changes<>(configs, NewConfigs::resource, change -> findProblem(context, change)),
-                        usable -> new ReplaceConfigs(usable, request.validateOnly()),
-                        refused)
+        var requested = new Changes<>(configs, NewConfigs::resource, change -> findProblem(context, change));
+        return submitUsable(context, requested, usable -> new ReplaceConfigs(usable, request.validateOnly()), refused)
                 .map(outcomes -> new AlterConfigsResponseData()
                         .setResponses(outcomes.stream()
                                 .map(outcome -> new AlterConfigsResourceResponse()

@@ -69,14 +69,10 @@ public final class CreatePartitionsHandler
         var command = new CreatePartitions(requested, context.image().topics().size(), request.validateOnly());
         return quorum.submit(command, context.shard().loop()).flatMap(result -> {
             if (!(result instanceof PartitionsCreated(var topics))) {
+                var unanswered =
+                        requested.stream().map(topic -> new GrownTopic(topic.topic(), Errors.NOT_CONTROLLER, null));
                 return Promise.completed(response(
-                        context,
-                        Stream.concat(
-                                        refused.stream(),
-                                        requested.stream()
-                                                .map(topic ->
-                                                        new GrownTopic(topic.topic(), Errors.NOT_CONTROLLER, null)))
-                                .toList()));
+                        context, Stream.concat(refused.stream(), unanswered).toList()));
             }
             var ids = topics.stream()
                     .filter(topic -> topic.code() == Errors.NONE)

@@ -34,15 +34,11 @@ public final class DescribeClientQuotasHandler
     public Promise<DescribeClientQuotasResponseData> handle(
             RequestContext context, DescribeClientQuotasRequestData request) {
         var refusal = refusal(request.components());
-        return Promise.completed(
-                refusal == null
-                        ? new DescribeClientQuotasResponseData()
-                                .setErrorMessage("")
-                                .setEntries(matching(context, request))
-                        : new DescribeClientQuotasResponseData()
-                                .setErrorCode(context.countError(refusal.code()).code())
-                                .setErrorMessage(refusal.message())
-                                .setEntries(null));
+        var response = new DescribeClientQuotasResponseData();
+        if (refusal == null)
+            return Promise.completed(response.setErrorMessage("").setEntries(matching(context, request)));
+        response.setErrorCode(context.countError(refusal.code()).code());
+        return Promise.completed(response.setErrorMessage(refusal.message()).setEntries(null));
     }
 
     private static List<EntryData> matching(RequestContext context, DescribeClientQuotasRequestData request) {

@@ -70,14 +70,8 @@ public final class DescribeLogDirsHandler
     public Promise<DescribeLogDirsResponseData> handle(RequestContext context, DescribeLogDirsRequestData request) {
         if (!isAboutPartitions(request)) return Promise.completed(response(context, List.of()));
         var requested = requestedPartitions(request);
-        var sizes = shards.all().stream()
-                .map(shard -> shards.call(
-                        shard,
-                        context.shard(),
-                        owner -> Promise.completed(sizes(owner, requested)),
-                        List::<PartitionSize>of))
-                .toList();
-        return Promise.allOf(sizes).map(all -> response(context, all));
+        var sizes = shards.collect(context.shard(), owner -> sizes(owner, requested), List::<PartitionSize>of);
+        return sizes.map(all -> response(context, all));
     }
 
     private static List<PartitionSize> sizes(Shard shard, @Nullable Map<String, Set<Integer>> requested) {

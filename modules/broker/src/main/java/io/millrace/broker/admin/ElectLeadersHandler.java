@@ -78,13 +78,11 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
     private static ElectLeadersResponseData refused(
             RequestContext context, @Nullable List<TopicPartitionRef> partitions, Errors code) {
         var requested = partitions == null ? List.<TopicPartitionRef>of() : partitions;
-        var response = new ElectLeadersResponseData()
-                .setReplicaElectionResults(results(
-                        context,
-                        requested,
-                        requested.stream()
-                                .map(partition -> new ElectedLeader(partition, code, code.message()))
-                                .toList()));
+        var unanswered = requested.stream()
+                .map(partition -> new ElectedLeader(partition, code, code.message()))
+                .toList();
+        var response =
+                new ElectLeadersResponseData().setReplicaElectionResults(results(context, requested, unanswered));
         return context.version() < FIRST_VERSION_WITH_ERROR_CODE
                 ? response
                 : response.setErrorCode(context.countError(code).code());

@@ -159,13 +159,12 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
             var response = new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.topicId());
             boolean isUnknown = byId && image.readableTopic(topic.topicId()).isEmpty();
             for (int index : topic.partitionIndexes()) {
-                response.partitions()
-                        .add(
-                                isUnknown
-                                        ? partition(index, null)
-                                                .setErrorCode(context.countError(Errors.UNKNOWN_TOPIC_ID)
-                                                        .code())
-                                        : format.toResponse(offsets.next()));
+                var result = isUnknown
+                        ? partition(index, null)
+                                .setErrorCode(context.countError(Errors.UNKNOWN_TOPIC_ID)
+                                        .code())
+                        : format.toResponse(offsets.next());
+                response.partitions().add(result);
             }
             (isUnknown ? unknown : all).add(response);
         }

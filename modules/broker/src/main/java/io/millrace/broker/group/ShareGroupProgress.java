@@ -58,11 +58,10 @@ final class ShareGroupProgress {
     void readOffsets(GroupLagMonitor.OffsetReader reader) {
         latest.forEach((partition, state) -> shard.image()
                 .readableTopic(partition.topicId())
-                .ifPresent(topic -> reader.onOffset(
-                        partition.group(),
-                        topic.name(),
-                        partition.partition(),
-                        state.startOffset(),
-                        Math.max(0, state.completeCount()))));
+                .ifPresent(topic -> {
+                    int complete = Math.max(0, state.completeCount());
+                    reader.onOffset(
+                            partition.group(), topic.name(), partition.partition(), state.startOffset(), complete);
+                }));
     }
 }

@@ -124,16 +124,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         }
         boolean isFromNode = ConnectionState.isNode(context.connection()) && !PrivateTag.RELAYED.isIn(request);
         var options = new AppendOptions(acks, request.timeoutMs());
+        var ownOptions = isFromNode ? options.fromNode() : options;
+        var requestOptions = new RequestOptions(ownOptions, request.transactionalId(), context.version(), isFromNode);
         var results = (acks < -1 || acks > 1)
                 ? Promise.completed(refuseAcks(context, batches))
-                : append(
-                        context,
-                        batches,
-                        new RequestOptions(
-                                isFromNode ? options.fromNode() : options,
-                                request.transactionalId(),
-                                context.version(),
-                                isFromNode));
+                : append(context, batches, requestOptions);
         return results.flatMap(all -> delayIfNoSpace(context, all)).map(all -> response(context, batches, all));
     }
 

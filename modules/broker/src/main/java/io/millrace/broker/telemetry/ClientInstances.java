@@ -161,12 +161,9 @@ final class ClientInstances {
             expire(nowMs);
             instances.forEach((key, instance) -> byClient.put(
                     Map.of(
-                            "user",
-                            key.user,
-                            "client_id",
-                            key.clientId,
-                            "client_number",
-                            Integer.toString(instance.number)),
+                            "user", key.user,
+                            "client_id", key.clientId,
+                            "client_number", Integer.toString(instance.number)),
                     instance.samples));
         }
         var all = new ArrayList<ClientSample>();

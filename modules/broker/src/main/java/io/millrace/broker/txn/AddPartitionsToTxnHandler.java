@@ -2,6 +2,7 @@ package io.millrace.broker.txn;
 
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.TransactionMetadata;
+import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnCommand.AddPartitions;
 import io.millrace.coordinator.txn.TxnCommand.VerifyPartitions;
 import io.millrace.coordinator.txn.TxnPartition;
@@ -17,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
@@ -87,12 +89,9 @@ public final class AddPartitionsToTxnHandler
             int version) {
         var unknown = codesIfAnyIsUnknown(context, partitions);
         if (!unknown.isEmpty()) return Promise.completed(unknown);
+        LongFunction<TxnCommand> command = token -> new AddPartitions(token, id, producer, partitions, version);
         return transactions
-                .addPartitions(
-                        context.shard(),
-                        id,
-                        partitions,
-                        token -> new AddPartitions(token, id, producer, partitions, version))
+                .addPartitions(context.shard(), id, partitions, command)
                 .map(result -> errorCodes(result, partitions));
     }
 

@@ -74,13 +74,9 @@ record TopicEntry(
         var present = existing.config(name);
         var changed = new TreeMap<>(config);
         changed.entrySet().removeIf(setting -> isSame(setting.getValue(), present.get(setting.getKey())));
-        return TopicChange.plan(
-                kafka,
-                new TopicSpec(
-                        name,
-                        Objects.equals(partitions, existing.partitions(name)) ? null : partitions,
-                        Objects.equals(replicas, existing.replicas(name)) ? null : replicas,
-                        changed));
+        var newPartitions = Objects.equals(partitions, existing.partitions(name)) ? null : partitions;
+        var newReplicas = Objects.equals(replicas, existing.replicas(name)) ? null : replicas;
+        return TopicChange.plan(kafka, new TopicSpec(name, newPartitions, newReplicas, changed));
     }
 
     /// Resets the settings that the entry lacks.

@@ -243,12 +243,9 @@ public final class DevCluster extends CliCommand {
         lines.add("");
         lines.add(CountFormat.format(nodes.size(), "node") + " ready for Kafka clients at " + clientAddresses(nodes));
         for (var node : nodes) {
+            var pid = node.pid().map(String::valueOf).orElse("-");
             lines.add("  node %d  %s  http://%s  pid %s"
-                    .formatted(
-                            node.number(),
-                            node.clientAddress(),
-                            node.httpAddress(),
-                            node.pid().map(String::valueOf).orElse("-")));
+                    .formatted(node.number(), node.clientAddress(), node.httpAddress(), pid));
         }
         lines.add("  data    " + directory());
         if (objectStore != null) lines.add("  store   " + objectStore);

@@ -113,12 +113,9 @@ final class NodeEmptying {
                         .toList();
         if (obstacles.isEmpty()) return;
         int more = obstacles.size() - 1;
+        var others = more == 0 ? "" : ", and %d more reasons".formatted(more);
         throw CommandException.failed(
-                "node %d cannot be emptied: %s%s"
-                        .formatted(
-                                node.id(),
-                                obstacles.getFirst(),
-                                more == 0 ? "" : ", and %d more reasons".formatted(more)),
+                "node %d cannot be emptied: %s%s".formatted(node.id(), obstacles.getFirst(), others),
                 "add a node, or let one take replicas again; see: millrace node list"
                         + alternative.map(way -> "; or " + way).orElse(""));
     }

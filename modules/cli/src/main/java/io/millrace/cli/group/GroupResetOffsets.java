@@ -127,12 +127,9 @@ final class GroupResetOffsets extends SingleGroupCommand {
         try {
             var description = GroupDescription.of(kafka(), group);
             if (!description.state().equals("Empty")) {
+                var memberCount = CountFormat.format(description.members().size(), "member");
                 throw CommandException.failed(
-                        "group %s is %s with %s"
-                                .formatted(
-                                        group,
-                                        formatState(description.state()),
-                                        CountFormat.format(description.members().size(), "member")),
+                        "group %s is %s with %s".formatted(group, formatState(description.state()), memberCount),
                         "stop its members first; see: millrace group describe " + group);
             }
             return Optional.of(GroupType.parse(description.type()));

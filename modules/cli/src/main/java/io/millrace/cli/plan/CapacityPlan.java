@@ -73,16 +73,10 @@ final class CapacityPlan {
         add("records in", workload.recordsPerSecond(), formatCount(workload.recordsPerSecond()) + "/s", "--rate");
         var recordRate = formatCount(workload.recordsPerSecond());
         addRate("bytes in", in, "%s/s x %s%s".formatted(recordRate, formatBytes(workload.recordBytes()), divisor));
-        add(
-                "kept",
-                workload.keptBytes(),
-                formatBytes(workload.keptBytes()),
-                "%s/s x %s x %s"
-                        .formatted(
-                                formatBytes(in),
-                                DurationFormat.formatShort(
-                                        workload.diskRetention().toMillis()),
-                                CountFormat.format(workload.replicas(), "replica")));
+        var retention = DurationFormat.formatShort(workload.diskRetention().toMillis());
+        var replicas = CountFormat.format(workload.replicas(), "replica");
+        var keptFormula = "%s/s x %s x %s".formatted(formatBytes(in), retention, replicas);
+        add("kept", workload.keptBytes(), formatBytes(workload.keptBytes()), keptFormula);
         int uploads = workload.hasStore() ? 1 : 0;
         if (workload.hasStore())
             add(
@@ -113,16 +107,10 @@ final class CapacityPlan {
                         + in * workload.groups() * CPU_PER_GB_READ
                         + in * uploads * CPU_PER_GB_UPLOADED)
                 / GB;
-        add(
-                "busy cores",
-                cores,
-                "%.1f".formatted(cores),
-                "%s s for each GB produced, %s s copied, %s s read%s"
-                        .formatted(
-                                CPU_PER_GB_PRODUCED,
-                                CPU_PER_GB_COPIED,
-                                CPU_PER_GB_READ,
-                                workload.hasStore() ? ", %s s uploaded".formatted(CPU_PER_GB_UPLOADED) : ""));
+        var uploadCost = workload.hasStore() ? ", %s s uploaded".formatted(CPU_PER_GB_UPLOADED) : "";
+        var coresFormula = "%s s for each GB produced, %s s copied, %s s read%s"
+                .formatted(CPU_PER_GB_PRODUCED, CPU_PER_GB_COPIED, CPU_PER_GB_READ, uploadCost);
+        add("busy cores", cores, "%.1f".formatted(cores), coresFormula);
 
         need("disk space", workload.keptBytes(), machine.diskBytes(), MAX_DISK_SPACE_USE, "");
         need("disk writes", written, machine.diskBytesPerSecond(), MAX_USE, "/s");
@@ -132,15 +120,10 @@ final class CapacityPlan {
         long brokers = addBrokers();
         double heap = Math.max(HEAP_BYTES, addHeap(addPartitions(in, brokers), brokers));
         double memory = heap + received / brokers * CACHED_SECONDS;
-        add(
-                "memory per broker",
-                memory,
-                formatBytes(memory),
-                "%s for the process, and the last %d s of records in the page cache%s"
-                        .formatted(
-                                formatBytes(heap),
-                                CACHED_SECONDS,
-                                memory > machine.memoryBytes() ? "; the machine has less" : ""));
+        var shortage = memory > machine.memoryBytes() ? "; the machine has less" : "";
+        var memoryFormula = "%s for the process, and the last %d s of records in the page cache%s"
+                .formatted(formatBytes(heap), CACHED_SECONDS, shortage);
+        add("memory per broker", memory, formatBytes(memory), memoryFormula);
     }
 
     private void add(String name, double value, String text, String reason) {

@@ -124,14 +124,10 @@ final class RabbitCompare extends AdminCommand {
         var properties = connectionOptions.properties(context());
         properties.remove("group.id");
         properties.putAll(Map.of(
-                "enable.auto.commit",
-                "false",
-                "auto.offset.reset",
-                "earliest",
-                "isolation.level",
-                "read_committed",
-                "fetch.max.wait.ms",
-                "50"));
+                "enable.auto.commit", "false",
+                "auto.offset.reset", "earliest",
+                "isolation.level", "read_committed",
+                "fetch.max.wait.ms", "50"));
         return new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 

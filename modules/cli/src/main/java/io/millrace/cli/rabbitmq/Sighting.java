@@ -41,13 +41,9 @@ record Sighting(String identity, long content, boolean isExpected, boolean isJud
             for (var name : headers) parts.add(header(record, name));
             byte[] content = hash(parts);
             byte[] id = idHeader == null ? new byte[0] : header(record, idHeader);
-            return new Sighting(
-                    id.length == 0 ? "hash " + hex(content) : ID + printable(id),
-                    ByteBuffer.wrap(content).getLong(),
-                    isExpected,
-                    isJudged,
-                    record.partition(),
-                    record.offset());
+            var label = id.length == 0 ? "hash " + hex(content) : ID + printable(id);
+            long contentHash = ByteBuffer.wrap(content).getLong();
+            return new Sighting(label, contentHash, isExpected, isJudged, record.partition(), record.offset());
         }
     }
 

@@ -197,13 +197,10 @@ public final class RecordSender {
     /// The summary for the user: `sent 3 records (12 B) to orders in 0.10 s`.
     public synchronized String summary(String topic) {
         double seconds = (System.nanoTime() - startNs) / 1e9;
-        var text = new StringBuilder(String.format(
-                Locale.ROOT,
-                "sent %s%s to %s in %.2f s",
-                CountFormat.format(sent, "record"),
-                failed() == 0 ? " (" + ByteSizeFormat.format(sentBytes) + ")" : "",
-                topic,
-                seconds));
+        var size = failed() == 0 ? " (" + ByteSizeFormat.format(sentBytes) + ")" : "";
+        var records = CountFormat.format(sent, "record");
+        var text = new StringBuilder(
+                String.format(Locale.ROOT, "sent %s%s to %s in %.2f s", records, size, topic, seconds));
         if (failed() > 0) {
             text.append("; ")
                     .append(CountFormat.format(failed(), "record"))

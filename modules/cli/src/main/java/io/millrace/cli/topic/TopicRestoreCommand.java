@@ -83,13 +83,9 @@ final class TopicRestoreCommand extends AdminCommand {
     }
 
     private void showProgress(StorageAnswer.RestoredTopic progress) {
-        note(
-                progress.totalBytes() == 0
-                        ? "searching the store"
-                        : "copied %s of %s"
-                                .formatted(
-                                        ByteSizeFormat.format(progress.copiedBytes()),
-                                        ByteSizeFormat.format(progress.totalBytes())));
+        var copied = ByteSizeFormat.format(progress.copiedBytes());
+        if (progress.totalBytes() == 0) note("searching the store");
+        else note("copied %s of %s".formatted(copied, ByteSizeFormat.format(progress.totalBytes())));
     }
 
     private void printText(String name, StorageAnswer.RestoredTopic restored) {

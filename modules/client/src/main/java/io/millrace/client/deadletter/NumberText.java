@@ -35,15 +35,9 @@ final class NumberText {
         var bytes = ByteBuffer.allocate(MAX_BYTES);
         for (long number : numbers) Varint.writeUnsigned(bytes, number);
         var compressed = compress(bytes.flip(), maxLength);
-        return compressed.remaining() == 0
-                ? plain
-                : COMPRESSED
-                        + new String(
-                                Base64.getEncoder()
-                                        .withoutPadding()
-                                        .encode(compressed)
-                                        .array(),
-                                StandardCharsets.US_ASCII);
+        if (compressed.remaining() == 0) return plain;
+        var encoded = Base64.getEncoder().withoutPadding().encode(compressed);
+        return COMPRESSED + StandardCharsets.US_ASCII.decode(encoded);
     }
 
     /// Empty if the result is longer than `maxLength`.

@@ -135,14 +135,12 @@ public final class TransactionalProducer {
     }
 
     private void add(CoordinatorRequests offsetsGroup) throws IOException, InterruptedException {
-        var response = coordinator.send(
-                kafka,
-                Call.of(new AddOffsetsToTxnRequestData()
-                        .setTransactionalId(id)
-                        .setProducerId(producerId)
-                        .setProducerEpoch(epoch)
-                        .setGroupId(offsetsGroup.group())),
-                each -> Errors.forCode(each.errorCode()));
+        var request = new AddOffsetsToTxnRequestData()
+                .setTransactionalId(id)
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setGroupId(offsetsGroup.group());
+        var response = coordinator.send(kafka, Call.of(request), each -> Errors.forCode(each.errorCode()));
         var code = Errors.forCode(response.errorCode());
         if (code == Errors.GROUP_AUTHORIZATION_FAILED) throw offsetsGroup.refusal(code, Optional.empty());
         check(code);
@@ -281,15 +279,13 @@ public final class TransactionalProducer {
                         .setCommittedOffset(offset.offset())
                         .setCommittedMetadata(offset.metadata())));
 
-        var response = groupCoordinator.send(
-                kafka,
-                inVersion(Call.of(new TxnOffsetCommitRequestData()
-                        .setTransactionalId(id)
-                        .setGroupId(groupCoordinator.group())
-                        .setProducerId(producerId)
-                        .setProducerEpoch(epoch)
-                        .setTopics(List.of(committed)))),
-                TransactionalProducer::codeOf);
+        var request = new TxnOffsetCommitRequestData()
+                .setTransactionalId(id)
+                .setGroupId(groupCoordinator.group())
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch)
+                .setTopics(List.of(committed));
+        var response = groupCoordinator.send(kafka, inVersion(Call.of(request)), TransactionalProducer::codeOf);
         var code = codeOf(response);
         if (isFenced(code)) throw new ClientException(new Failure.Fenced());
         if (code != Errors.NONE) throw groupCoordinator.refusal(code, Optional.empty());

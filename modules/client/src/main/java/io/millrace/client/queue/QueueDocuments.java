@@ -22,22 +22,20 @@ public record QueueDocuments(FieldNames names, long nowMs) {
 
     public Map<String, @Nullable Object> description(QueueDescription queue) {
         var workers = queue.workers();
+        var ignored = QueuePartition.ignoredHeaders(queue.partitions()).stream()
+                .map(this::header)
+                .toList();
+        var partitions = queue.partitions().stream().map(this::partition).toList();
         return summary(queue)
                 .put("dead_letter_topic", queue.deadLetterTopic())
-                .put(
-                        "ignored_headers",
-                        QueuePartition.ignoredHeaders(queue.partitions()).stream()
-                                .map(this::header)
-                                .toList())
+                .put("ignored_headers", ignored)
                 .put("settings", settings(queue.settings()))
                 .put(
                         "workers",
                         workers == null
                                 ? null
                                 : workers.stream().map(this::worker).toList())
-                .put(
-                        "partitions",
-                        queue.partitions().stream().map(this::partition).toList())
+                .put("partitions", partitions)
                 .values();
     }
 

@@ -37,13 +37,8 @@ public record StoredMessage(
 
     /// A message of this partition, as Kafka's classes have read it.
     public static StoredMessage of(int partition, Record record) {
-        return new StoredMessage(
-                partition,
-                record.offset(),
-                record.timestamp(),
-                record.key(),
-                record.value(),
-                List.of(record.headers()));
+        var headers = List.of(record.headers());
+        return new StoredMessage(partition, record.offset(), record.timestamp(), record.key(), record.value(), headers);
     }
 
     /// About the size of key, value and headers.

@@ -35,13 +35,10 @@ public final class TenantRights {
     }
 
     public static List<Acl> acls(String user, String prefix) {
+        var principal = Acls.principal(user);
         return TYPES.stream()
-                .map(type -> new Acl(
-                        ResourcePattern.startingWith(type, prefix),
-                        Acls.principal(user),
-                        Acl.ANY_HOST,
-                        Operation.ALL,
-                        Permission.ALLOW))
+                .map(type -> ResourcePattern.startingWith(type, prefix))
+                .map(resources -> new Acl(resources, principal, Acl.ANY_HOST, Operation.ALL, Permission.ALLOW))
                 .toList();
     }
 

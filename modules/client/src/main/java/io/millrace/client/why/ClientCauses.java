@@ -148,19 +148,15 @@ final class ClientCauses {
         var message = error.message().isEmpty() ? code.message() : error.message();
         var summary = "A %s request of client %s was refused %s ago with %s: %s"
                 .formatted(error.kind().api(), Phrases.client(client), age, code, message);
-        return Optional.of(
-                code == Errors.MESSAGE_TOO_LARGE
-                        ? new Cause(
-                                Cause.Kind.REFUSED,
-                                summary,
-                                "Send smaller records, or raise the limit:",
-                                "millrace config set max.message.bytes=BYTES --topic "
-                                        + argument(error.kind().topic()))
-                        : new Cause(
-                                Cause.Kind.REFUSED,
-                                summary,
-                                "Correct the client. This shows all its errors:",
-                                listCommand(client)));
+        boolean isTooLarge = code == Errors.MESSAGE_TOO_LARGE;
+        var advice = isTooLarge
+                ? "Send smaller records, or raise the limit:"
+                : "Correct the client. This shows all its errors:";
+        var command = isTooLarge
+                ? "millrace config set max.message.bytes=BYTES --topic "
+                        + argument(error.kind().topic())
+                : listCommand(client);
+        return Optional.of(new Cause(Cause.Kind.REFUSED, summary, advice, command));
     }
 
     /// Somebody who only looks at a topic or group, perhaps with `why` itself, does not want to write or join.

@@ -289,13 +289,9 @@ public final class Inquiry {
             // a group that is beyond an open transaction reads uncommitted records
             if (position > stableEnds.getOrDefault(partition, end)) stableEnds.remove(partition);
             long overdueEnd = Math.min(fresh.getOrDefault(partition, end), stableEnds.getOrDefault(partition, end));
-            backlogs.add(new Backlog(
-                    probe.topic().name(),
-                    partition,
-                    position,
-                    lag,
-                    Math.clamp(overdueEnd - position, 0, lag),
-                    Math.max(0, end - lastHour.getOrDefault(partition, end))));
+            long overdue = Math.clamp(overdueEnd - position, 0, lag);
+            long recent = Math.max(0, end - lastHour.getOrDefault(partition, end));
+            backlogs.add(new Backlog(probe.topic().name(), partition, position, lag, overdue, recent));
         }
         PartitionCauses.ofMissingLeaders(probe.topic(), ends.keySet()).ifPresent(causes::add);
         findTransactions(probe, ends, stableEnds);

@@ -129,14 +129,10 @@ record MemberCauses(
                     && sum(Backlog::overdue, _ -> true) > 0
                     && ofKind(GroupEvent.Kind.LEFT).stream()
                             .anyMatch(event -> who(event).equals(who));
-            return hasDroppedOut
-                    ? Optional.of(new Cause(
-                            Cause.Kind.NOT_POLLING,
-                            "Client %s has not polled for %s and has dropped out of the group, but is still connected."
-                                    .formatted(who, idle),
-                            POLL_ADVICE,
-                            describeCommand()))
-                    : Optional.empty();
+            if (!hasDroppedOut) return Optional.empty();
+            var droppedOut = "Client %s has not polled for %s and has dropped out of the group, but is still connected."
+                    .formatted(who, idle);
+            return Optional.of(new Cause(Cause.Kind.NOT_POLLING, droppedOut, POLL_ADVICE, describeCommand()));
         }
         // a restart with another user or library leaves an idle client with the same name behind
         if (clients.stream()
@@ -290,12 +286,11 @@ record MemberCauses(
 
     private String lastDeparture() {
         var left = ofKind(GroupEvent.Kind.LEFT);
-        return left.isEmpty()
-                ? ""
-                : " The last, %s, left %s ago."
-                        .formatted(
-                                who(left.getLast()),
-                                DurationText.formatShort(left.getLast().ageMs()));
+        if (left.isEmpty()) return "";
+        return " The last, %s, left %s ago."
+                .formatted(
+                        who(left.getLast()),
+                        DurationText.formatShort(left.getLast().ageMs()));
     }
 
     private static String who(GroupEvent event) {

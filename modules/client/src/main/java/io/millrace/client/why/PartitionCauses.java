@@ -118,21 +118,15 @@ final class PartitionCauses {
                         topic.name(),
                         Phrases.numbered(
                                 "node", missing.stream().flatMap(partition -> partition.replicaNodes().stream())));
-        return Optional.of(
-                missing.getFirst().leaderId() >= 0
-                        ? new Cause(
-                                Cause.Kind.NO_LEADER,
-                                summary,
-                                "An election takes seconds. If it stays so, this shows what is wrong with the leader:",
-                                NODE_LIST)
-                        : new Cause(
-                                Cause.Kind.NO_LEADER,
-                                summary,
-                                "Start the nodes that are down. If they are lost, this shows what is left, and asks before it gives up records:",
-                                "millrace topic recover-partition %s %d"
-                                        .formatted(
-                                                argument(topic.name()),
-                                                missing.getFirst().partitionIndex())));
+        boolean hasLeader = missing.getFirst().leaderId() >= 0;
+        var advice = hasLeader
+                ? "An election takes seconds. If it stays so, this shows what is wrong with the leader:"
+                : "Start the nodes that are down. If they are lost, this shows what is left, and asks before it gives up records:";
+        var command = hasLeader
+                ? NODE_LIST
+                : "millrace topic recover-partition %s %d"
+                        .formatted(argument(topic.name()), missing.getFirst().partitionIndex());
+        return Optional.of(new Cause(Cause.Kind.NO_LEADER, summary, advice, command));
     }
 
     /// @param demoted nodes that are kept out of ISRs, even if they do not lag

@@ -29,7 +29,7 @@ final class Phrases {
         var all = numbers.distinct().sorted().map(String::valueOf).toList();
         var listed = String.join(", ", all.subList(0, Math.min(MAX_LISTED, all.size())));
         var rest = all.size() > MAX_LISTED ? " and %d more".formatted(all.size() - MAX_LISTED) : "";
-        return noun + (all.size() == 1 ? " " : "s ") + listed + (rest);
+        return noun + (all.size() == 1 ? " " : "s ") + listed + rest;
     }
 
     /// Such as `worker-1 at 10.0.0.7`.

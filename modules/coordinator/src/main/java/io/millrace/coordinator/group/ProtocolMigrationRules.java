@@ -121,12 +121,9 @@ final class ProtocolMigrationRules {
             owned.byTopic()
                     .forEach((topic, numbers) ->
                             held.computeIfAbsent(topic, _ -> new TreeSet<>()).addAll(numbers));
+            var ownedNow = OwnedPartitions.of(owned, generation);
             var currentAssignment = new CurrentAssignment(
-                    generation,
-                    generation,
-                    ConsumerGroupMember.State.STABLE,
-                    OwnedPartitions.of(owned, generation),
-                    OwnedPartitions.EMPTY);
+                    generation, generation, ConsumerGroupMember.State.STABLE, ownedNow, OwnedPartitions.EMPTY);
             update.put(new ConsumerGroupMember(member.id(), metadata, currentAssignment));
             update.setTarget(member.id(), owned);
         }
@@ -254,12 +251,13 @@ final class ProtocolMigrationRules {
                 metadata.rebalanceTimeoutMs(),
                 ClassicGroupMetadata.CONSUMER_PROTOCOL_TYPE,
                 classic.protocols());
+        var assignment = encodeAssignment(update.cluster(), classic, member.heldPartitions());
         return new ClassicGroupMember(
                 member.id(),
                 metadata.instanceId(),
                 metadata.client(),
                 options,
-                encodeAssignment(update.cluster(), classic, member.heldPartitions()),
+                assignment,
                 ClassicGroupMember.PendingRequests.NONE);
     }
 

@@ -46,13 +46,9 @@ public record ShareState(
         long start = Math.max(startOffset, newStart);
         int count = newCount == UNKNOWN_COUNT ? completeCount : newCount;
         var finished = progress.finished().with(added.finished()).from(start);
-        return new ShareState(
-                epoch,
-                Math.max(leaderEpoch, newLeaderEpoch),
-                start,
-                count,
-                StateBatches.without(finished, StateBatches.from(start, StateBatches.merge(batches, changes))),
-                new Progress(finished, added.skippedEnd()));
+        var merged = StateBatches.without(finished, StateBatches.from(start, StateBatches.merge(batches, changes)));
+        var newProgress = new Progress(finished, added.skippedEnd());
+        return new ShareState(epoch, Math.max(leaderEpoch, newLeaderEpoch), start, count, merged, newProgress);
     }
 
     /// With what the group has done in another cluster. Nothing is taken back: a record is finished if it is in

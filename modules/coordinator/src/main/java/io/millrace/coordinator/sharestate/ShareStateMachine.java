@@ -235,7 +235,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         long withBatches = usedBytes + (long) addedBatches * ShareState.BATCH_BYTES;
         long stateBytes =
                 STATE_BYTES + (long) Character.BYTES * partition.group().length();
-        usedBytes = withBatches + addedStates * (stateBytes);
+        usedBytes = withBatches + addedStates * stateBytes;
     }
 
     /// From 100 on, new states are refused. Any thread.

@@ -268,13 +268,9 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             var session = sessions.open(Credentials.of(exchange));
             BrowserRequests.checkName(exchange);
             return withBody(exchange, body -> {
+                var headers = exchange.getRequestHeaders();
                 var request = new RestRequest(
-                        session,
-                        match.parameters(),
-                        query,
-                        exchange.getRequestHeaders(),
-                        body,
-                        ClientWatch.of(exchange)::start);
+                        session, match.parameters(), query, headers, body, ClientWatch.of(exchange)::start);
                 return match.entry().handle(request);
             });
         } catch (Problem problem) {

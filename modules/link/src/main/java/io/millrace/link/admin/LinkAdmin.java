@@ -91,14 +91,11 @@ public final class LinkAdmin {
         if (MirroredTopic.of(cluster.image(), link.id(), _ -> true).isEmpty())
             return Answers.invalid(
                     "link %1$s has no mirrors yet: see `millrace link status %1$s`".formatted(link.name()));
-        return changeMirrors(
-                link,
-                request.topics(),
-                mirrors -> List.of(new LinkCommand.BeginPromotion(
-                        link.id(),
-                        MirroredTopic.ids(mirrors),
-                        request.timeoutMs(),
-                        request.topics().equals(NamePatterns.ALL))));
+        boolean isWholeLink = request.topics().equals(NamePatterns.ALL);
+        return changeMirrors(link, request.topics(), mirrors -> {
+            var ids = MirroredTopic.ids(mirrors);
+            return List.of(new LinkCommand.BeginPromotion(link.id(), ids, request.timeoutMs(), isWholeLink));
+        });
     }
 
     private static List<LinkCommand> failovers(Link link, List<MirroredTopic> mirrors, boolean endsLink) {

@@ -60,12 +60,11 @@ record LinkCreation(LocalCluster cluster, Sources sources, LinkDuties duties) {
     }
 
     private Promise<LinkAnswer> withStarts(Link draft, SourceConfig config, Function<Link, Promise<LinkAnswer>> next) {
-        return draft.spec().isBridge()
-                ? next.apply(draft)
-                : Answers.fromSource(
-                        open(draft, config),
-                        source -> StartOffsets.resolve(source, draft, NamePatterns.NONE, cluster.image()),
-                        next);
+        if (draft.spec().isBridge()) return next.apply(draft);
+        return Answers.fromSource(
+                open(draft, config),
+                source -> StartOffsets.resolve(source, draft, NamePatterns.NONE, cluster.image()),
+                next);
     }
 
     private Result<SourceCluster> open(Link link, SourceConfig config) {

@@ -77,12 +77,9 @@ final class LinkGauges {
             boolean hasEnded =
                     status.state() == LinkStatus.State.PROMOTED || status.state() == LinkStatus.State.FAILED_OVER;
             // an ended link has nothing to copy, and must not look like a silent source
-            values = new Values(
-                    hasEnded ? Lag.NONE : status.lag(),
-                    stopped,
-                    status.troubles().size(),
-                    duty.strayRecords(),
-                    status.state() == LinkStatus.State.PAUSED);
+            var lag = hasEnded ? Lag.NONE : status.lag();
+            boolean isPaused = status.state() == LinkStatus.State.PAUSED;
+            values = new Values(lag, stopped, status.troubles().size(), duty.strayRecords(), isPaused);
             return INTERVAL;
         });
     }

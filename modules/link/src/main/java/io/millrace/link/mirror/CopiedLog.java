@@ -43,12 +43,10 @@ final class CopiedLog {
         long end = partition.logEndOffset();
         if (end <= partition.tiers().localStartOffset()) return Task.of(new CopiedLog(mirror, lag, null));
         return PartitionRequests.read(mirror.cluster(), mirror.address(), end - 1, 1)
-                .map(read -> new CopiedLog(
-                        mirror,
-                        lag,
-                        read.batches().isEmpty()
-                                ? null
-                                : identityOf(read.batches().getLast())));
+                .map(read -> {
+                    var batches = read.batches();
+                    return new CopiedLog(mirror, lag, batches.isEmpty() ? null : identityOf(batches.getLast()));
+                });
     }
 
     private static @Nullable BatchIdentity identityOf(RecordBatch batch) {
@@ -101,12 +99,11 @@ final class CopiedLog {
             accepted.add(batch);
             end = batch.endOffset();
         }
-        return fetched.problem().isEmpty()
-                ? null
-                : new Stop(
-                        Stop.Kind.INVALID,
-                        end,
-                        "the batch at offset %d cannot be copied: %s".formatted(end, fetched.problem()));
+        if (fetched.problem().isEmpty()) return null;
+        return new Stop(
+                Stop.Kind.INVALID,
+                end,
+                "the batch at offset %d cannot be copied: %s".formatted(end, fetched.problem()));
     }
 
     /// A tombstone that the mirror lacks was written after the mirror was last current, and stays for

@@ -67,13 +67,10 @@ final class ExportSync {
         for (var mirror : MirroredTopic.of(image, link.id(), _ -> true))
             states.put(mirror.origin().topicId(), mirror.state());
         var ends = new TreeMap<Uuid, List<Long>>();
-        snapshot.report()
-                .exports()
-                .forEach((topic, export) -> ends.put(
-                        topic,
-                        states.containsKey(topic) && !states.get(topic).isDetached()
-                                ? export.copiedEnds()
-                                : List.of()));
+        snapshot.report().exports().forEach((topic, export) -> {
+            boolean isAttached = states.containsKey(topic) && !states.get(topic).isDetached();
+            ends.put(topic, isAttached ? export.copiedEnds() : List.of());
+        });
         for (var topic : copied) {
             if (isQueue(topic)) ends.put(topic.origin().topicId(), copiedEnds(topic.mirror(), leaders));
             else ends.replace(topic.origin().topicId(), List.of());

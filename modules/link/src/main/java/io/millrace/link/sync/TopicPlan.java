@@ -145,14 +145,12 @@ public final class TopicPlan {
         if (log == null || log.code() != Errors.NONE || log.partitions().size() > MAX_PARTITIONS) return;
         var settings = new TreeMap<>(MirrorSettings.WITHOUT_RETENTION);
         settings.put(TopicSettings.SEGMENT_BYTES.name(), Integer.toString(DELAY_SEGMENT_BYTES));
+        var name = TopicNameRules.copyOfDelayedRecords(link.name());
+        var mirror = MirroredTopic.delayLogOf(image, link.id()).orElse(null);
+        var copied = new CopiedSettings("", settings, new TreeMap<>());
         topics.put(
                 log.name(),
-                new CopiedTopic(
-                        TopicNameRules.copyOfDelayedRecords(link.name()),
-                        MirroredTopic.delayLogOf(image, link.id()).orElse(null),
-                        originOf(log),
-                        log.partitions().size(),
-                        new CopiedSettings("", settings, new TreeMap<>())));
+                new CopiedTopic(name, mirror, originOf(log), log.partitions().size(), copied));
     }
 
     /// A promoted topic is an origin itself, except for the cluster that still has the topic which it was copied

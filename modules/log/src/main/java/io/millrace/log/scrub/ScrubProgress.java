@@ -6,6 +6,7 @@ import io.millrace.logdir.LogDirContext;
 import io.millrace.logdir.PartitionName;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -153,14 +154,9 @@ public final class ScrubProgress {
     }
 
     private static List<String> toLines(Map<PartitionName, Line> lines) {
-        return lines.entrySet().stream()
-                .map(entry -> "%s %d %d %d %d"
-                        .formatted(
-                                entry.getKey().topic(),
-                                entry.getKey().partition(),
-                                entry.getValue().verifiedMs(),
-                                entry.getValue().passMs(),
-                                entry.getValue().nextOffset()))
-                .toList();
+        var texts = new ArrayList<String>();
+        lines.forEach((name, line) -> texts.add("%s %d %d %d %d"
+                .formatted(name.topic(), name.partition(), line.verifiedMs(), line.passMs(), line.nextOffset())));
+        return texts;
     }
 }

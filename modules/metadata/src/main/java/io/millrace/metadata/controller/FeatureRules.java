@@ -93,11 +93,9 @@ final class FeatureRules {
             else if (maxLevel < level)
                 obstacles.add("Node %d runs an older release: restart it with the new one.".formatted(node.id()));
         }
-        return obstacles.isEmpty()
-                ? null
-                : new Refused(
-                        Errors.INVALID_UPDATE_VERSION,
-                        "The cluster can only be upgraded when all nodes run the new release. "
-                                + String.join(" ", obstacles));
+        if (obstacles.isEmpty()) return null;
+        return new Refused(
+                Errors.INVALID_UPDATE_VERSION,
+                "The cluster can only be upgraded when all nodes run the new release. " + String.join(" ", obstacles));
     }
 }

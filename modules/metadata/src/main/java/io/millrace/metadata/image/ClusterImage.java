@@ -87,15 +87,10 @@ public final class ClusterImage {
     /// An equal image that shares the memory of equal topics and settings with `other`. The first call for images that
     /// were built apart compares all partitions.
     public ClusterImage sharing(ClusterImage other) {
+        var sharedTopics = topics.sharing(other.topics);
+        var sharedConfigs = configs.sharing(other.configs);
         return new ClusterImage(
-                index,
-                properties,
-                nodes,
-                topics.sharing(other.topics),
-                configs.sharing(other.configs),
-                accessControl,
-                remoteLogs,
-                links);
+                index, properties, nodes, sharedTopics, sharedConfigs, accessControl, remoteLogs, links);
     }
 
     /// Takes no time.

@@ -64,13 +64,9 @@ final class TopicsImage {
             ids.put(topic.id(), topic);
             names.put(topic.name(), topic);
         }
-        return new TopicsImage(
-                byId.with(deleted.stream().map(Topic::id).toList(), ids),
-                byName.with(deleted.stream().map(Topic::name).toList(), names),
-                newTotals,
-                withDeletedIds(newDeletedIds),
-                views,
-                provenance);
+        var newById = byId.with(deleted.stream().map(Topic::id).toList(), ids);
+        var newByName = byName.with(deleted.stream().map(Topic::name).toList(), names);
+        return new TopicsImage(newById, newByName, newTotals, withDeletedIds(newDeletedIds), views, provenance);
     }
 
     /// A copy with other views and another provenance.

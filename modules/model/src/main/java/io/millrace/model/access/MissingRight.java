@@ -33,13 +33,10 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// What is missing, and the command that grants it.
     public String message() {
         var command = command();
+        var sources = isForCopies() ? ", and the sources of its records" : "";
+        var remedy = command.isEmpty() ? "" : "; an administrator grants it with: " + command;
         return "%s needs permission to %s %s%s%s"
-                .formatted(
-                        principal,
-                        operation,
-                        ResourcePattern.of(type, name),
-                        isForCopies() ? ", and the sources of its records" : "",
-                        command.isEmpty() ? "" : "; an administrator grants it with: " + command);
+                .formatted(principal, operation, ResourcePattern.of(type, name), sources, remedy);
     }
 
     /// Whether this is about reading a topic whose name says that it has copies of records. Then an ACL for the

@@ -90,13 +90,10 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
                 var led = partition instanceof DormantReplica && partition.isLeader()
                         ? Traffic.NONE
                         : trafficOf(partition.id()).average();
+                var health = partition.tiers().isTiered() ? store : StoreHealth.UNKNOWN;
                 loads.put(
                         partition.id(),
-                        new PartitionLoad(
-                                partition.sizeBytes(),
-                                led,
-                                !partition.takesRecords(),
-                                partition.tiers().isTiered() ? store : StoreHealth.UNKNOWN));
+                        new PartitionLoad(partition.sizeBytes(), led, !partition.takesRecords(), health));
             }
             return loads;
         }

@@ -208,22 +208,18 @@ public final class DelayedAppends implements PartitionExtension {
         queue.isStoring = true;
         var done = new Promise<Boolean>();
         stores.put(queue.producerId, done);
-        delayedRecords
-                .store(
-                        host.shard(),
-                        partition.id(),
-                        entry.batch(),
-                        entry.options().withheld())
-                .thenAccept(code -> {
-                    stores.remove(queue.producerId, done);
-                    if (queue.isStoring) {
-                        queue.isStoring = false;
-                        removeFirst(queue);
-                        onStored(entry, code).thenAccept(entry.promise()::complete);
-                    }
-                    done.complete(true);
-                    appendNext(queue);
-                });
+        var stored = delayedRecords.store(
+                host.shard(), partition.id(), entry.batch(), entry.options().withheld());
+        stored.thenAccept(code -> {
+            stores.remove(queue.producerId, done);
+            if (queue.isStoring) {
+                queue.isStoring = false;
+                removeFirst(queue);
+                onStored(entry, code).thenAccept(entry.promise()::complete);
+            }
+            done.complete(true);
+            appendNext(queue);
+        });
     }
 
     private Promise<AppendResult> onStored(Entry entry, Errors code) {

@@ -10,6 +10,7 @@ import io.millrace.model.Promise;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -51,19 +52,15 @@ public final class ShareStateHandlers {
 
     private Promise<InitializeShareGroupStateResponseData.PartitionResult> initialize(
             RequestContext context, SharePartition id, InitializeShareGroupStateRequestData.PartitionData partition) {
-        return coordinator
-                .submit(
-                        context.shard(),
-                        id,
-                        token ->
-                                new ShareCommand.Initialize(token, id, partition.stateEpoch(), partition.startOffset()))
-                .map(result -> {
-                    var code = errorOf(context, result);
-                    return new InitializeShareGroupStateResponseData.PartitionResult()
-                            .setPartition(id.partition())
-                            .setErrorCode(code.code())
-                            .setErrorMessage(messageOf(code));
-                });
+        LongFunction<ShareCommand> command =
+                token -> new ShareCommand.Initialize(token, id, partition.stateEpoch(), partition.startOffset());
+        return coordinator.submit(context.shard(), id, command).map(result -> {
+            var code = errorOf(context, result);
+            return new InitializeShareGroupStateResponseData.PartitionResult()
+                    .setPartition(id.partition())
+                    .setErrorCode(code.code())
+                    .setErrorMessage(messageOf(code));
+        });
     }
 
     public Promise<ReadShareGroupStateResponseData> read(

@@ -82,20 +82,16 @@ final class ShareStateSummaries {
 
     private Promise<Boolean> send(
             Destination destination, List<SharePartition> partitions, Set<SharePartition> unanswered) {
-        return client.send(
-                        destination.node(),
-                        CHANNEL,
-                        ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-                        VERSION,
-                        request(destination.group(), partitions))
-                .map(outcome -> {
-                    if (outcome instanceof Outcome.Response(ReadShareGroupStateSummaryResponseData response))
-                        onResponse(destination.group(), response, unanswered);
-                    for (var partition : partitions)
-                        if (!results.containsKey(partition) && !unanswered.contains(partition))
-                            onError(partition, Errors.COORDINATOR_NOT_AVAILABLE, unanswered);
-                    return true;
-                });
+        var request = request(destination.group(), partitions);
+        var sent = client.send(destination.node(), CHANNEL, ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY, VERSION, request);
+        return sent.map(outcome -> {
+            if (outcome instanceof Outcome.Response(ReadShareGroupStateSummaryResponseData response))
+                onResponse(destination.group(), response, unanswered);
+            for (var partition : partitions)
+                if (!results.containsKey(partition) && !unanswered.contains(partition))
+                    onError(partition, Errors.COORDINATOR_NOT_AVAILABLE, unanswered);
+            return true;
+        });
     }
 
     private static ReadShareGroupStateSummaryRequestData request(String group, List<SharePartition> partitions) {

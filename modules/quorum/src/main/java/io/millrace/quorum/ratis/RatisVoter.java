@@ -53,18 +53,14 @@ record RatisVoter(RaftServer server, RaftGroupId groupId, RatisContactTimes cont
             int node = nodeId(follower.getId());
             contactAges.put(node, contactTimes.contactAgeMs(node));
         }
-        return new State(
-                leader == null ? -1 : RatisPeerNames.nodeId(leader),
-                info.getCurrentTerm(),
-                division.getRaftLog().getLastCommittedIndex(),
-                division.getRaftConf().getCurrentPeers().stream()
-                        .map(peer -> RatisPeerNames.nodeId(peer.getId()))
-                        .sorted()
-                        .map(node -> new VoterStatus(
-                                node,
-                                committedIndexes.getOrDefault(node, -1L),
-                                contactAges.getOrDefault(node, Long.MAX_VALUE)))
-                        .toList());
+        int leaderId = leader == null ? -1 : RatisPeerNames.nodeId(leader);
+        var voters = division.getRaftConf().getCurrentPeers().stream()
+                .map(peer -> RatisPeerNames.nodeId(peer.getId()))
+                .sorted()
+                .map(node -> new VoterStatus(
+                        node, committedIndexes.getOrDefault(node, -1L), contactAges.getOrDefault(node, Long.MAX_VALUE)))
+                .toList();
+        return new State(leaderId, info.getCurrentTerm(), division.getRaftLog().getLastCommittedIndex(), voters);
     }
 
     private static int nodeId(RaftPeerProto peer) {

@@ -242,14 +242,10 @@ final class ProtobufEncoder {
     /// The keys of maps are texts.
     private boolean flag(JsonValue value) {
         var known = Map.<JsonValue, Boolean>of(
-                new JsonBoolean(true),
-                true,
-                new JsonBoolean(false),
-                false,
-                new JsonString("true"),
-                true,
-                new JsonString("false"),
-                false);
+                new JsonBoolean(true), true,
+                new JsonBoolean(false), false,
+                new JsonString("true"), true,
+                new JsonString("false"), false);
         var flag = known.get(value);
         if (flag == null) throw mismatch(Scalar.BOOL, value);
         return flag;

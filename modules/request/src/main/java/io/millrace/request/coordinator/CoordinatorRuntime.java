@@ -51,13 +51,10 @@ public final class CoordinatorRuntime<M extends StateMachine<C, R, A>, C, R, A> 
         this.kind = kind;
         this.shards = shards;
         this.nodeId = context.nodeId();
+        var coldReads = new ColdReads(FileTaskRunner.of(context));
+        var memory = new CoordinatorMemory<>(kind.budgets(), context.metrics());
         this.setup = new CoordinatorShard.Setup<>(
-                kind,
-                context.codecs().reader(),
-                new ColdReads(FileTaskRunner.of(context)),
-                context.clock(),
-                context.peers(),
-                new CoordinatorMemory<>(kind.budgets(), context.metrics()));
+                kind, context.codecs().reader(), coldReads, context.clock(), context.peers(), memory);
         for (var _ : shards.all()) coordinatorsByLoop.add(new HashMap<>());
     }
 

@@ -204,12 +204,10 @@ public final class StoreCompaction {
         target.addSource(object);
         var locations = object.locations();
         boolean isLastObject = passedEnd >= cleanedEnd;
-        return Task.forEach(
-                locations,
-                location -> download(
-                        location,
-                        1,
-                        content -> target.add(content, isLastObject && location.equals(locations.getLast()))));
+        return Task.forEach(locations, location -> {
+            boolean isLast = isLastObject && location.equals(locations.getLast());
+            return download(location, 1, content -> target.add(content, isLast));
+        });
     }
 
     private Task<?> finishOutput() {

@@ -86,16 +86,12 @@ public final class StorageQueries {
     }
 
     private Promise<StorageAnswer> upload(StorageQuery.Upload query, Store own) {
-        var ofLoops = shards.all().stream()
-                .map(shard -> shards.call(
-                        shard,
-                        shards.all().getFirst(),
-                        _ -> Promise.completed(own.loops().of(shard).flush(query.targets())),
-                        List::<UploadProgress>of))
-                .toList();
-        return Promise.allOf(ofLoops)
-                .map(all -> new StorageAnswer.Uploading(
-                        all.stream().flatMap(List::stream).toList()));
+        var ofLoops = shards.collect(
+                shards.all().getFirst(),
+                shard -> own.loops().of(shard).flush(query.targets()),
+                List::<UploadProgress>of);
+        return ofLoops.map(all ->
+                new StorageAnswer.Uploading(all.stream().flatMap(List::stream).toList()));
     }
 
     private Promise<StorageAnswer> ifWritable(Shard caller, Function<Store, Promise<StorageAnswer>> work) {
@@ -109,13 +105,12 @@ public final class StorageQueries {
 
     private Promise<StorageAnswer> onFirstLoop(Shard caller, Function<Store, Promise<StorageAnswer>> work) {
         var own = store;
-        return own == null
-                ? noStore()
-                : shards.call(
-                        shards.all().getFirst(),
-                        caller,
-                        _ -> work.apply(own),
-                        () -> new StorageAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, "the node is stopping"));
+        if (own == null) return noStore();
+        return shards.call(
+                shards.all().getFirst(),
+                caller,
+                _ -> work.apply(own),
+                () -> new StorageAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, "the node is stopping"));
     }
 
     private Promise<StorageAnswer> noStore() {
@@ -153,11 +148,13 @@ public final class StorageQueries {
         var problem = shard.image().level().includes(ClusterLevel.OBJECT_STORAGE)
                 ? access.check().status().problem()
                 : "the upgrade of the cluster is not complete; type: millrace cluster upgrade";
+        var firstProblem = problem.isEmpty() ? access.holds().problem(access) : problem;
+        var location = access.store().location();
         return new StorageAnswer.NodeStatus(
                 context.nodeId(),
-                access.store().location(),
+                location,
                 access.config().isReadOnly(),
-                problem.isEmpty() ? access.holds().problem(access) : problem,
+                firstProblem,
                 backupWallMs,
                 usage,
                 partitions);

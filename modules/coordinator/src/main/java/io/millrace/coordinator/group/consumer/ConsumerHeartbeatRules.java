@@ -84,13 +84,10 @@ public final class ConsumerHeartbeatRules {
         if (heartbeat.connection() != update.group().connection(after.id())) {
             update.addEphemeral(new MemberConnection(update.group().id(), after.id(), heartbeat.connection()));
         }
-        update.reply(
-                heartbeat.token(),
-                new HeartbeatAccepted(
-                        after.id(),
-                        after.currentAssignment().epoch(),
-                        update.times().heartbeatIntervalMs(),
-                        sendAssignment ? after.currentAssignment().assigned().partitions() : null));
+        var assignment = sendAssignment ? after.currentAssignment().assigned().partitions() : null;
+        int intervalMs = update.times().heartbeatIntervalMs();
+        int epoch = after.currentAssignment().epoch();
+        update.reply(heartbeat.token(), new HeartbeatAccepted(after.id(), epoch, intervalMs, assignment));
         return null;
     }
 
@@ -142,15 +139,9 @@ public final class ConsumerHeartbeatRules {
             return existing == null ? ConsumerGroupMember.newMember(memberRef.memberId()) : existing;
         }
         var current = previous.currentAssignment();
-        var replacement = new ConsumerGroupMember(
-                memberRef.memberId(),
-                previous.metadata(),
-                new CurrentAssignment(
-                        ConsumerGroupMember.JOIN_GROUP_EPOCH,
-                        ConsumerGroupMember.JOIN_GROUP_EPOCH,
-                        current.state(),
-                        current.assigned(),
-                        current.revoking()));
+        int epoch = ConsumerGroupMember.JOIN_GROUP_EPOCH;
+        var rejoined = new CurrentAssignment(epoch, epoch, current.state(), current.assigned(), current.revoking());
+        var replacement = new ConsumerGroupMember(memberRef.memberId(), previous.metadata(), rejoined);
         var target = update.target(previous.id());
         update.remove(previous);
         update.put(replacement);

@@ -103,13 +103,10 @@ public final class ShareHeartbeatRules {
         update.startSession(after);
         boolean isFull = heartbeat.topics() != null;
         boolean isReassigned = !partitions(before).equals(partitions(after));
-        update.reply(
-                heartbeat.token(),
-                new HeartbeatAccepted(
-                        after.id(),
-                        after.currentAssignment().epoch(),
-                        update.times().heartbeatIntervalMs(),
-                        isFull || isReassigned ? partitions(after) : null));
+        var assignment = isFull || isReassigned ? partitions(after) : null;
+        int intervalMs = update.times().heartbeatIntervalMs();
+        int epoch = after.currentAssignment().epoch();
+        update.reply(heartbeat.token(), new HeartbeatAccepted(after.id(), epoch, intervalMs, assignment));
         return null;
     }
 

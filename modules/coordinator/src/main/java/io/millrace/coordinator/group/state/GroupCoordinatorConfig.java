@@ -117,13 +117,9 @@ public record GroupCoordinatorConfig(
 
         /// Kafka's defaults, except that there is no minimum time between two assignments.
         public static Consumers defaults() {
-            return new Consumers(
-                    new ClusterView.Times(45_000, 5_000, 0),
-                    new ClusterView.Times(45_000, 5_000, 0),
-                    new ClusterView.Times(60_000, 15_000, 15_000),
-                    5_000,
-                    List.of("uniform", "range"),
-                    Migration.BIDIRECTIONAL);
+            var usual = new ClusterView.Times(45_000, 5_000, 0);
+            var longest = new ClusterView.Times(60_000, 15_000, 15_000);
+            return new Consumers(usual, usual, longest, 5_000, List.of("uniform", "range"), Migration.BIDIRECTIONAL);
         }
 
         /// The times of a group with this configuration of its own.

@@ -178,12 +178,9 @@ final class MessageParser {
         topics.add(topic);
         // Only `millrace consume --json` prints both. Its strings hold the JSON of what it has decoded.
         boolean isJsonInStrings = hasOffset && hasHeaderList;
-        return new NewMessage(
-                bytesOf(SchemaPart.KEY, key, isKeyBase64, isJsonInStrings),
-                bytesOf(SchemaPart.VALUE, value, isBase64, isJsonInStrings),
-                newHeaders,
-                partition,
-                timestamp);
+        var keyBytes = bytesOf(SchemaPart.KEY, key, isKeyBase64, isJsonInStrings);
+        var valueBytes = bytesOf(SchemaPart.VALUE, value, isBase64, isJsonInStrings);
+        return new NewMessage(keyBytes, valueBytes, newHeaders, partition, timestamp);
     }
 
     private @Nullable ByteBuffer bytesOf(SchemaPart part, Value value, boolean isBase64, boolean isJsonInStrings)

@@ -94,12 +94,9 @@ public final class QueueRoutes {
         var name = request.parameter("queue");
         var body = QueueBodies.toRedrive(request.body().array(), name);
         var topic = new QueueQueries(request.kafka()).deadLetterTopic(name);
+        var parameters = Map.of("topic", topic);
+        var content = ByteBuffer.wrap(body);
         return RedriveRoute.handle(new RestRequest(
-                request.kafka(),
-                Map.of("topic", topic),
-                Map.of(),
-                request.headers(),
-                ByteBuffer.wrap(body),
-                request.watchClient()));
+                request.kafka(), parameters, Map.of(), request.headers(), content, request.watchClient()));
     }
 }
