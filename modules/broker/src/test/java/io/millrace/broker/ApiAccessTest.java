@@ -49,7 +49,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +61,7 @@ class ApiAccessTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -78,11 +79,6 @@ class ApiAccessTest {
         frameHandler = new KafkaFrameHandler(table, fixture.shards, fixture.clock, fixture.metrics, fixture.memory);
         fixture.createOrders(1);
         fixture.applyRecords(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.STREAMS_GROUPS.number()));
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void replaceAcls(List<Acl> acls) {

@@ -41,7 +41,7 @@ import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +59,7 @@ class AuditLogTest {
     private boolean isBehind;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -79,11 +80,6 @@ class AuditLogTest {
                 fixture.metrics,
                 fixture.memory,
                 new AuditLog(fixture.clock, lines::add, () -> isBehind));
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void send(ApiKeys api, int version, ApiMessage request) {

@@ -45,7 +45,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +60,7 @@ class KafkaFrameHandlerTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -74,11 +75,6 @@ class KafkaFrameHandlerTest {
         client = new TestConnection(fixture.loops.getFirst());
         frameHandler =
                 new KafkaFrameHandler(fixture.table(), fixture.shards, fixture.clock, fixture.metrics, fixture.memory);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private Promise<OutboundFrame> send(TestFrame frame) {

@@ -50,7 +50,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +66,7 @@ class LeaderRedirectTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -77,11 +78,6 @@ class LeaderRedirectTest {
         client = new TestConnection(fixture.loops.getFirst());
         fixture.applyRecords(node(THIS_NODE, Uuid.ONE_UUID, "a"), node(OTHER_NODE, new Uuid(8, 8), "b"));
         fixture.createOrders(1);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private static NodeRegistered node(int id, Uuid incarnation, String rack) {

@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A node says that a topic has no consumers only if it knows that.
 class OtherReadersTest {
 
+    @AutoClose
     private final BrokerFixture fixture;
+
     private final GroupCoordinator groups;
     private final BrokerClient client;
 
@@ -41,11 +43,6 @@ class OtherReadersTest {
         client = new KafkaFrameHandler(table, fixture.shards, fixture.clock, fixture.metrics, fixture.memory)
                 .localClient(fixture.shard(0));
         fixture.createOrders(2);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private ApiMessage send(ApiMessage request, int version) {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +47,7 @@ class RequestThrottleTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -57,11 +58,6 @@ class RequestThrottleTest {
         fixture = new BrokerFixture(dir, 1);
         fixture.createOrders(1);
         frameHandler = handler(fixture.clock);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private KafkaFrameHandler handler(Clock clock) throws IOException {

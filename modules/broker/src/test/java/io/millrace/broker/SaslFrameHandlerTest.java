@@ -41,7 +41,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +54,7 @@ class SaslFrameHandlerTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -83,11 +84,6 @@ class SaslFrameHandlerTest {
                 BrokerFixture.TOKEN_SECRETS,
                 fixture.shards,
                 fixture.shardContext);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private Promise<OutboundFrame> send(TestFrame frame) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,16 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(100)
 class WithoutControllerTest {
 
+    @AutoClose
     private FakeBrokerWithoutController node;
 
     @BeforeEach
     void start() throws IOException {
         node = new FakeBrokerWithoutController();
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        node.close();
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Requests on a socket overlap only within a pipeline. A request consists of its pipeline, its number and
@@ -15,12 +15,9 @@ import org.junit.jupiter.api.Test;
 class RequestOrderTest implements FrameHandler {
 
     private final Queue<Runnable> inProgress = new ConcurrentLinkedQueue<>();
-    private final TestServer server = new TestServer(1, TestLimits.wide(), this::onFrame);
 
-    @AfterEach
-    void stop() {
-        server.close();
-    }
+    @AutoClose
+    private final TestServer server = new TestServer(1, TestLimits.wide(), this::onFrame);
 
     @Override
     public int pipelineOf(ByteBuffer frameStart) {

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,7 +58,10 @@ class PartitionTiersTest {
     }
 
     private final ManualPeers peers = new ManualPeers();
+
+    @AutoClose
     private final ReplicaFixture node;
+
     private final Path dir;
     private long version;
     private boolean isReadOnly;
@@ -74,11 +77,6 @@ class PartitionTiersTest {
             partition.append(node.batch(), (short) -1, () -> {});
             node.runUntilIdle();
         }
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     private Partition partition() {

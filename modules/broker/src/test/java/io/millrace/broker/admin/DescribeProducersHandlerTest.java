@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,16 +36,12 @@ class DescribeProducersHandlerTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 2);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private PartitionResponse describeProducers(String topic, int partition) {

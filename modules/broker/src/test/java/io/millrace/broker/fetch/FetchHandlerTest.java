@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +39,7 @@ class FetchHandlerTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -51,11 +52,6 @@ class FetchHandlerTest {
         var coldReads = new ColdReads(FileTaskRunner.of(fixture.shardContext));
         handler = new FetchHandler(
                 fixture.shards, coldReads, fixture.clock, 1 << 20, new SessionLimits(2, 5), new Random(1));
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private FetchResponseData fetch(int session, int epoch, int first, int count) {

@@ -40,7 +40,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +58,7 @@ class FollowerFetchHandlerTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -76,11 +77,6 @@ class FollowerFetchHandlerTest {
         var coldReads = new ColdReads(new FileTaskRunner(fixture.logDirectory::runOnFileThread));
         handler = new FetchHandler(
                 fixture.shards, coldReads, fixture.clock, ANY, new SessionLimits(10, 100), new Random(1));
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     /// Creates partitions of `orders` with both nodes in sync.

@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +40,7 @@ class ListOffsetsHandlerTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -49,11 +50,6 @@ class ListOffsetsHandlerTest {
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 2);
         client = new TestConnection(fixture.loops.getFirst());
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private Promise<ListOffsetsResponseData> listOffsets(long time, int... partitions) {

@@ -44,7 +44,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +60,7 @@ class ViewFetchTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -78,11 +79,6 @@ class ViewFetchTest {
         var coldReads = new ColdReads(FileTaskRunner.of(fixture.shardContext));
         handler = new FetchHandler(
                 fixture.shards, coldReads, fixture.clock, 50 << 20, new SessionLimits(2, 5), new Random(1));
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private Promise<FetchResponseData> fetch(long offset, int minBytes, int maxWaitMs) {

@@ -33,7 +33,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +51,7 @@ class WaitingFetchTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -60,11 +61,6 @@ class WaitingFetchTest {
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 2);
         reader = new TestConnection(fixture.loops.getFirst());
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private static FetchPartition from(int partition, long offset) {

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +46,7 @@ class GroupLagMonitorTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -76,11 +77,6 @@ class GroupLagMonitorTest {
                 fixture.clock,
                 fixture.metrics,
                 new AtomicInteger());
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void commit(String group, int partition, long offset) {

@@ -42,7 +42,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +60,7 @@ class GroupTransactionsTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -76,11 +77,6 @@ class GroupTransactionsTest {
         fixture.create(TopicNameRules.CONSUMER_OFFSETS, OFFSETS, 1);
         fixture.createOrders(2);
         load();
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void load() {

@@ -18,7 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +34,7 @@ class ShareStateCreationTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     private final InMemoryStartOffsets states = new InMemoryStartOffsets();
@@ -41,11 +42,6 @@ class ShareStateCreationTest {
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 1);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private static Promise<Map<PartitionId, PartitionEnds.End>> ends(Collection<PartitionId> partitions) {

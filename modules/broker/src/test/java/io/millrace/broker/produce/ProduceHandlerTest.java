@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +49,7 @@ class ProduceHandlerTest {
     private final TestFrame frame = new TestFrame(ByteBuffer.allocate(0));
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -62,11 +63,6 @@ class ProduceHandlerTest {
         fixture = new BrokerFixture(dir, 2);
         producer = new TestConnection(fixture.loops.getFirst());
         context = fixture.requestContext(ApiKeys.PRODUCE, 13, producer, frame);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private PartitionProduceData batchFor(int partition, int valueBytes) {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,15 +46,11 @@ class RedrivenBatchesTest {
     private static final String ID = "dlq.billing.redrive";
     private static final LogRecord RECORD = LogRecord.of(5, UTF_8.encode("key"), UTF_8.encode("value"));
 
+    @AutoClose
     private final BrokerFixture fixture;
 
     RedrivenBatchesTest(@TempDir Path dir) throws IOException {
         fixture = new BrokerFixture(dir, 1);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void create(ClusterLevel level, String... settings) {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,18 +40,15 @@ class TelemetryHandlersTest {
     private static final Uuid INSTANCE = new Uuid(7, 7);
     private static final RequestedMetrics ALL = new RequestedMetrics(List.of("*"), 1_000);
 
+    @AutoClose
     private final BrokerFixture fixture;
+
     private final TelemetryHandlers handlers;
     private ConfigValues settings = ConfigValues.EMPTY;
 
     TelemetryHandlersTest(@TempDir Path directory) throws IOException {
         fixture = new BrokerFixture(directory, 1);
         handlers = new TelemetryHandlers(_ -> settings, fixture.clock, fixture.metrics, () -> INSTANCE);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void define(String name, String metrics, int intervalMs, String match) {

@@ -33,7 +33,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +49,7 @@ class TransactionCoordinatorTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -60,11 +61,6 @@ class TransactionCoordinatorTest {
         fixture.create(TopicNameRules.TRANSACTION_STATE, STATE, 4);
         fixture.createOrders(2);
         load();
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     /// Replaces the coordinator by a new one, which loads its state from the log.

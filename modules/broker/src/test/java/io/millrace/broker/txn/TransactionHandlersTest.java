@@ -52,7 +52,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMar
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +74,7 @@ class TransactionHandlersTest {
     private Errors verificationResult = Errors.NONE;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -84,11 +85,6 @@ class TransactionHandlersTest {
         fixture = new BrokerFixture(dir, 2);
         fixture.createOrders(2);
         caller = new TestConnection(fixture.loops.getFirst());
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private RequestContext requestContext(ApiKeys api, int version) {

@@ -35,7 +35,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +49,7 @@ class TxnMarkerSenderTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     /// The nodes that got a request, in order.
@@ -63,11 +64,6 @@ class TxnMarkerSenderTest {
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 1);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     /// A node that writes markers unless the partition has an error.

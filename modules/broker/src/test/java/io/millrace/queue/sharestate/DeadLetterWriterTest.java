@@ -65,7 +65,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +80,7 @@ class DeadLetterWriterTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     /// How many batches were sent to the leader.
@@ -105,11 +106,6 @@ class DeadLetterWriterTest {
         fixture = new BrokerFixture(dir, 2);
         fixture.createOrders(2);
         for (int i = 0; i < 3; i++) append("value " + i);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void append(String value) {

@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +42,7 @@ class CoordinatorRuntimeTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private BrokerFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -53,11 +54,6 @@ class CoordinatorRuntimeTest {
         fixture.create(TopicNameRules.TRANSACTION_STATE, STATE, 1);
         fixture.createOrders(1);
         load();
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void load() {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +33,7 @@ class HttpListenerTest {
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofHours(1);
 
+    @AutoClose
     private HttpListener listener;
 
     @BeforeEach
@@ -55,11 +56,6 @@ class HttpListenerTest {
             }
         });
         listener.start();
-    }
-
-    @AfterEach
-    void close() {
-        listener.close();
     }
 
     /// Responds with the method, the path and the body of the request.

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +47,10 @@ class OlderDirectoryTest {
 
     private final TestClock clock = new TestClock();
     private final Map<Path, MemoryDisk> disks = new HashMap<>();
+
+    @AutoClose
     private LogDirectories directories;
+
     private boolean isOnlyReplica = true;
     private long ids;
 
@@ -55,11 +58,6 @@ class OlderDirectoryTest {
     void writeARecord() throws IOException {
         directories = start();
         appendAndClose(log());
-    }
-
-    @AfterEach
-    void stop() {
-        directories.close();
     }
 
     @Test

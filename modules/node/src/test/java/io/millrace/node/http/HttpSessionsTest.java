@@ -47,7 +47,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Who has to log in, and who is recognized. The broker's part is here a table of logins that end with `secret`.
@@ -71,7 +71,10 @@ class HttpSessionsTest implements FrameHandler {
     }
 
     private final SettableClock clock = new SettableClock();
+
+    @AutoClose
     private final EventLoopGroup loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);
+
     private final HttpSessions sessions = new HttpSessions(
             new HttpSessions.Handlers(
                     this,
@@ -103,11 +106,6 @@ class HttpSessionsTest implements FrameHandler {
     private volatile int answeredTogether = 1;
 
     private final CountDownLatch closed = new CountDownLatch(1);
-
-    @AfterEach
-    void stop() {
-        loops.close();
-    }
 
     @Override
     public Promise<OutboundFrame> onFrame(Connection connection, Frame frame) {

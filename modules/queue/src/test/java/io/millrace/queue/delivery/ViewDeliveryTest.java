@@ -53,7 +53,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +75,7 @@ class ViewDeliveryTest {
     private final List<Long> deadLetters = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -117,11 +118,6 @@ class ViewDeliveryTest {
                 _ -> new BrokerClients(_ -> BrokerClient.NO_PEERS));
         a = new ShareMember(fixture, requests, "a", 0, EU);
         b = new ShareMember(fixture, requests, "b", 1, EU);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void set(String name, String value) {

@@ -44,7 +44,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +60,7 @@ class ShareStateStoreTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -75,11 +76,6 @@ class ShareStateStoreTest {
     void begin() throws IOException {
         fixture = new ShardFixture(dir, 2);
         fixture.createOrders(2);
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private void createStateTopic() {

@@ -16,7 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +30,7 @@ class CoordinatorShardTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
+    @AutoClose
     private ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
@@ -43,11 +44,6 @@ class CoordinatorShardTest {
         coordinators = new CoordinatorRuntime<>(new WordCountCoordinator(), fixture.shardContext, fixture.shards);
         coordinators.onMetadataUpdate(fixture.shard(0));
         fixture.runAll();
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
     }
 
     private String addWords(List<String> words) {
