@@ -25,9 +25,6 @@ public final class SkippedEpochs {
     /// More than a cluster allocates between two backups.
     private static final int PRODUCER_IDS_AFTER_BACKUP = 1_000_000;
 
-    /// 2026-01-01 on the wall clock.
-    private static final long ORIGIN_MS = 1_767_225_600_000L;
-
     /// Terms and epochs have 31 bits in Kafka's protocol, however wrong a clock is.
     private static final int MAX_CLOCK_SECONDS = 1 << 30;
 
@@ -35,7 +32,7 @@ public final class SkippedEpochs {
 
     /// A counter that does not go back when a disk does.
     public static int clockSeconds(long wallMs) {
-        return Math.clamp((wallMs - ORIGIN_MS) / 1_000, 0, MAX_CLOCK_SECONDS);
+        return Math.clamp((wallMs - Forks.ORIGIN_MS) / 1_000, 0, MAX_CLOCK_SECONDS);
     }
 
     static PartitionState skip(PartitionState state, int minEpoch) {
@@ -49,7 +46,7 @@ public final class SkippedEpochs {
         var voters = image.properties().voters();
         if (voters.isEmpty() || !image.level().includes(ClusterLevel.VERIFIED_REPLICAS)) return List.of();
         int node = voters.getFirst();
-        long termMs = ORIGIN_MS + term * 1_000;
+        long termMs = Forks.ORIGIN_MS + term * 1_000;
         // the first block may move the cluster to its own range of ids
         var records = new ArrayList<>(ClusterRules.allocateProducerIds(image, new AllocateProducerIds(node), termMs)
                 .records());

@@ -1,6 +1,5 @@
 package io.millrace.metadata.history;
 
-import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.Fork.Cause;
@@ -18,6 +17,9 @@ import java.util.List;
 /// first producer id advance with the wall clock, faster than a cluster uses them. So nothing that a running client
 /// remembers is issued again or goes back, even if all disks do.
 public final class Forks {
+
+    /// 2026-01-01. An earlier wall clock is wrong.
+    public static final long ORIGIN_MS = 1_767_225_600_000L;
 
     private static final int MS_PER_EPOCH = 500;
     private static final int PRODUCER_IDS_PER_EPOCH = 5_000;
@@ -56,7 +58,7 @@ public final class Forks {
         long firstId = last.firstProducerId() + idGap;
         if (firstId <= nextOwnId(image)) firstId = nextOwnId(image) + idGap + 1;
         // after a start in 1970, the next fork would skip decades
-        long wallMs = SkippedEpochs.clockSeconds(nowMs) == 0 ? Math.max(nowMs, last.wallMs()) : nowMs;
+        long wallMs = nowMs < ORIGIN_MS ? Math.max(nowMs, last.wallMs()) : nowMs;
         var records = new ArrayList<MetadataRecord>();
         long usedIds = image.properties().nextProducerId();
         if (usedIds > 0 && ProducerIdRanges.isShared(usedIds)) records.add(new SharedProducerIdsUsed(usedIds));
