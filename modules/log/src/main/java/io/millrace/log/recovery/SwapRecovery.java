@@ -20,6 +20,11 @@ final class SwapRecovery {
             List.of(LogFileNames.OFFSET_INDEX_SUFFIX, LogFileNames.TIME_INDEX_SUFFIX);
     private static final Logger LOG = LoggerFactory.getLogger(SwapRecovery.class);
 
+    /// @param end one past the last offset of a segment; -1 when it has an invalid batch
+    private record Contents(long end, int lastEpoch, long recordCount) {
+        static final Contents INVALID = new Contents(-1, -1, 0);
+    }
+
     private final PartitionDir partitionDir;
     private final Disk disk;
     private final Path dir;
@@ -55,13 +60,14 @@ final class SwapRecovery {
     /// deleted.
     private void install(long base) throws IOException {
         var swap = file(base, LogFileNames.LOG_SUFFIX + LogFileNames.SWAP_SUFFIX);
-        long end = endOffset(swap, base);
+        var contents = read(swap, base);
+        long end = contents.end();
         if (end < 0 && disk.exists(file(base, LogFileNames.LOG_SUFFIX))) {
             LOG.error("{} is corrupt and will be deleted: the segments that it should replace still exist", swap);
             disk.delete(swap);
             return;
         }
-        if (end >= 0 && isRedundant(base, end)) {
+        if (end >= 0 && isRedundant(base, end) && !isCompactedFromLog(base, contents)) {
             LOG.info("{} is deleted: the log is complete without it", swap);
             disk.delete(swap);
             disk.syncDirectory(dir);
@@ -93,7 +99,7 @@ final class SwapRecovery {
         for (long other : bases) {
             if (other > covered || covered >= end) break;
             if (Objects.requireNonNullElse(bases.higher(other), Long.MAX_VALUE) <= base) continue;
-            long otherEnd = endOffset(file(other, LogFileNames.LOG_SUFFIX), other);
+            long otherEnd = read(file(other, LogFileNames.LOG_SUFFIX), other).end();
             if (otherEnd < 0 && other == base) return false;
             covered = Math.max(covered, otherEnd);
         }
@@ -103,17 +109,34 @@ final class SwapRecovery {
         return covered >= end || isLogEnd;
     }
 
-    /// One past the last offset of the segment; -1 when it has an invalid batch.
-    private long endOffset(Path segment, long base) throws IOException {
+    /// Whether a `.swap` file has fewer of the same records than the segments. Then these are the earlier version,
+    /// and the log may count as compacted already.
+    private boolean isCompactedFromLog(long base, Contents swap) throws IOException {
+        var log = new Contents(base, -1, 0);
+        while (log.end() < swap.end() && disk.exists(file(log.end(), LogFileNames.LOG_SUFFIX))) {
+            var next = read(file(log.end(), LogFileNames.LOG_SUFFIX), log.end());
+            if (next.end() <= log.end()) return false;
+            log = new Contents(next.end(), next.lastEpoch(), log.recordCount() + next.recordCount());
+        }
+        return log.end() == swap.end() && log.lastEpoch() == swap.lastEpoch() && log.recordCount() > swap.recordCount();
+    }
+
+    private Contents read(Path segment, long base) throws IOException {
         try (var file = disk.openToRead(segment)) {
             var cursor = BatchCursor.contents(file, 0, disk.sizeBytes(segment), base);
+            int lastEpoch = -1;
+            long recordCount = 0;
             while (cursor.next()) {
-                if (!cursor.crcMatches()) return -1;
+                lastEpoch = cursor.header().partitionLeaderEpoch();
+                recordCount += cursor.header().recordCount();
+                if (!cursor.crcMatches()) return Contents.INVALID;
             }
-            return cursor.problem().isEmpty() ? cursor.nextOffset() : -1;
+            return cursor.problem().isEmpty()
+                    ? new Contents(cursor.nextOffset(), lastEpoch, recordCount)
+                    : Contents.INVALID;
         } catch (BadSectorException e) {
             if (segment.toString().endsWith(LogFileNames.SWAP_SUFFIX)) throw e;
-            return -1;
+            return Contents.INVALID;
         }
     }
 
