@@ -1,6 +1,7 @@
 package io.millrace.disk;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ public record RedundantFile<T>(Disk disk, Path path, Codec<T> codec) {
         } catch (IOException e) {
             // whoever needs the file reports its failure, and a malformed backup alone does not show a loss
             if (isBackup) LOG.warn("{} cannot be used: {}", copy, e.getMessage());
-            if (!isBackup || e instanceof BadSectorException) failures.add(e);
+            if (!isBackup || e instanceof BadSectorException || e instanceof FileSystemException) failures.add(e);
             return Optional.empty();
         }
     }

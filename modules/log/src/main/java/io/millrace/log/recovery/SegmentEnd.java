@@ -16,12 +16,17 @@ record SegmentEnd(long offset, int epoch) {
     /// Reads the headers, and verifies the batches that go beyond `nextBase`.
     ///
     /// No checksum covers the base offset of a batch. So a last batch that follows a gap may be corrupt, and
-    /// counts only if `isExpected` accepts its end, and the time index names an existing batch.
-    static SegmentEnd read(Disk disk, Segment segment, long nextBase, LongPredicate isExpected) throws IOException {
+    /// counts only if its end is expected, and the time index names an existing batch.
+    ///
+    /// @param listedEnd  the end according to the checkpoint; -1 without an entry
+    /// @param isExpected accepts other ends, unless one flipped bit explains why the end is not `nextBase`
+    static SegmentEnd read(Disk disk, Segment segment, long nextBase, long listedEnd, LongPredicate isExpected)
+            throws IOException {
         var certain = new SegmentEnd(segment.baseOffset(), -1);
         var last = certain;
         long indexed = segment.timeIndex().readLastOffset();
         boolean fitsIndex = indexed < 0;
+        boolean mayBeFlipped = false;
         try (var file = disk.openToRead(segment.files().recordFile())) {
             var cursor = BatchCursor.headers(file, 0, segment.sizeBytes(), segment.baseOffset());
             while (cursor.next()) {
@@ -29,9 +34,13 @@ record SegmentEnd(long offset, int epoch) {
                 var previous = last;
                 last = new SegmentEnd(cursor.nextOffset(), cursor.header().partitionLeaderEpoch());
                 certain = cursor.header().baseOffset() == previous.offset ? last : previous;
+                long base = cursor.header().baseOffset();
+                long unflipped = base + nextBase - last.offset;
+                mayBeFlipped = unflipped >= previous.offset && Long.bitCount(base ^ unflipped) == 1;
                 fitsIndex |= cursor.header().lastOffset() == indexed;
             }
-            return cursor.problem().isEmpty() && fitsIndex && isExpected.test(last.offset) ? last : certain;
+            boolean isPlausible = last.offset == listedEnd || (!mayBeFlipped && isExpected.test(last.offset));
+            return cursor.problem().isEmpty() && fitsIndex && isPlausible ? last : certain;
         } catch (BadSectorException _) {
             return certain;
         }

@@ -70,7 +70,9 @@ final class StaleSegments {
     private void check(Segment segment, long nextBase) throws IOException {
         if (isKnownToEndAt(segment, nextBase)) return;
         long base = segment.baseOffset();
-        var end = SegmentEnd.read(dir.disk(), segment, nextBase, offset -> mayEndAfterGap(segment, offset));
+        var entry = listed.get(base);
+        var end = SegmentEnd.read(
+                dir.disk(), segment, nextBase, entry == null ? -1 : entry.endOffset(), this::mayEndAfterGap);
         if (isBeforeStart(segment, end.offset())) {
             delete(segments.headMap(base, true), "the log starts at offset " + startOffset);
             return;
@@ -101,10 +103,8 @@ final class StaleSegments {
         return entry != null && entry.describes(segment) ? entry.endOffset() : -1;
     }
 
-    private boolean mayEndAfterGap(Segment segment, long offset) {
-        var entry = listed.get(segment.baseOffset());
-        return (entry != null && entry.endOffset() == offset)
-                || (isCompacted && (segments.containsKey(offset) || offset == durablePoint));
+    private boolean mayEndAfterGap(long offset) {
+        return isCompacted && (segments.containsKey(offset) || offset == durablePoint);
     }
 
     /// Whether the log begins with a later segment, and has flushed all before that segment. A compaction may have

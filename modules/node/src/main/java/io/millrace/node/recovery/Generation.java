@@ -37,11 +37,11 @@ public record Generation(int number, int voter) {
 
     /// Restores the file from its backup if it is damaged.
     public static void repair(Disk disk, Path dataDir) throws IOException {
-        EditableFile.at(
-                        disk,
-                        dataDir.resolve(FILE_NAME),
-                        content -> matcherOf(content).matches())
+        var file = dataDir.resolve(FILE_NAME);
+        var copies = EditableFile.at(disk, file, content -> matcherOf(content).matches())
                 .repair();
+        // without the file, this node would count as never recovered
+        if (!disk.exists(file)) copies.latestOrThrow();
     }
 
     private static Matcher matcherOf(byte[] content) {

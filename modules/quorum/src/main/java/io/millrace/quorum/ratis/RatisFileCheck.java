@@ -74,7 +74,7 @@ final class RatisFileCheck {
     /// Ratis has written a set of voters.
     void onVotersWritten() {
         try {
-            if (!voters.read().agree()) voters.writeBackup(ByteBuffer.wrap(files.voters()));
+            voters.writeBackup(ByteBuffer.wrap(files.voters()));
         } catch (IOException e) {
             LOG.warn("{} has no backup until the next start: {}", voters.path(), e.toString());
         }
