@@ -73,7 +73,7 @@ final class FileFaults {
     private void copySegments() {
         var disk = node.host().disk();
         for (var file : disk.filesBelow(ClusterNode.DATA_DIR))
-            if (isOfSegment(file) || file.toString().contains(LogFileNames.TOPIC_ID_PREFIX))
+            if (isOfSegment(file) || (damagesBackups && file.toString().contains(LogFileNames.TOPIC_ID_PREFIX)))
                 earlierCopy.computeIfAbsent(file, disk::peek);
     }
 

@@ -118,13 +118,15 @@ public final class RollbackSimulation implements Simulation {
     private void workUntilOutage() {
         start(nodes);
         awaitCopies();
+        if (scope == Scope.FIRST_NODE_BEFORE_GROWTH) timeline.runFor(COPY_MS);
         awaitBackup();
         if (nodes.size() > 2 && random.nextInt(3) > 0) operator.stop(List.of(pick(nodes)));
         if (random.nextBoolean() && operator.raiseRetention()) {
             firstAuditRecord = clients.acknowledged().size();
             timeline.runFor(COPY_MS);
         }
-        work(1 + random.nextInt(3));
+        work(random.nextInt(4));
+        timeline.runFor(random.nextInt(1_500));
         if (random.nextInt(4) == 0) operator.move(Operator.ORDERS);
         awaitCopies();
     }
@@ -168,6 +170,12 @@ public final class RollbackSimulation implements Simulation {
             var late = List.of(pick(nodes), scope == Scope.FIRST_NODE_BEFORE_GROWTH ? pick(nodes) : 0);
             operator.start(nodes.stream().filter(id -> !late.contains(id)).toList());
             timeline.runFor(3 * RESTART_WAIT_MS);
+            for (int id : nodes)
+                if (id > 1
+                        && site.isReady(id)
+                        && site.quorum(id).image().nodes().size() < nodes.size())
+                    throw new InvariantViolation(
+                            "H7", "node %d serves with a controller from before the voters".formatted(id));
             work(random.nextInt(3));
         }
         start(nodes);
