@@ -179,7 +179,7 @@ public final class ClusterConflict implements PeerAuthenticationListener {
         var reason = """
                 this node has begun a new cluster at an address of one that still exists: %s
                   if the data of the missing node is in another directory: start it with --data DIR
-                  if the data is on a disk that is not mounted: mount it, and start again
+                  if the data is on a disk that is not mounted: save this directory, mount the disk, and start again
                   to replace the lost node of that cluster: move %s away, and start with --join %s --token TOKEN
                   (`millrace cluster invite` prints the token, on the machine of node %d)
                   in a container: start with an empty volume, while another node of the StatefulSet or of KAFKA_CONTROLLER_QUORUM_VOTERS runs

@@ -118,6 +118,9 @@ public final class ClusterSearch {
             if (!answers.equals(previous)) changedNs = clock.monotonicNs();
             switch (decide(answers, Duration.ofNanos(clock.monotonicNs() - changedNs))) {
                 case Formation.Found(boolean isConfirmed) -> {
+                    if (!isConfirmed && formation.peers().hasOthers())
+                        LOG.warn(
+                                "beginning a new cluster on probation: some listed nodes are silent, and may have a cluster");
                     return options.founding(isConfirmed);
                 }
                 case Formation.Restore _ -> {
