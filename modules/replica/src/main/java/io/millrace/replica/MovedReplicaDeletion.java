@@ -105,7 +105,12 @@ final class MovedReplicaDeletion {
     private void onAnswer(PartitionId id, Answer answer) {
         if (answer == Answer.LATER || !isDue(id)) return;
         var topic = Objects.requireNonNull(undecided.remove(id));
-        if (new Removal.Move(answer).keepsRecords()) context.logDirectories().markConflictSoon(id, topic);
+        boolean isUncompared = image.get()
+                .partition(id)
+                .filter(state -> state.verification().uncompared().contains(context.nodeId()))
+                .isPresent();
+        if (new Removal.Move(answer, isUncompared).keepsRecords())
+            context.logDirectories().markConflictSoon(id, topic);
         LOG.info("deleting the files of partition {}-{}: this node is not a replica of it any more", topic, id.index());
         context.logDirectories().delete(id, topic);
     }

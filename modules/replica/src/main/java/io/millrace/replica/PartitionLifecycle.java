@@ -285,7 +285,7 @@ final class PartitionLifecycle {
         var dormant = slot.dormant();
         if (dormant != null
                 && dormant.log().hasFiles()
-                && new Removal.Unassignment(dormant, context.nodeId(), image.get()).keepsRecords())
+                && new Removal.Unassignment(dormant, image.get()).keepsRecords())
             dormant.log().directory().strays().markConflictSoon(slot.name());
         // any other replica is stopped when its log has been found or opened
         if (slot.replica() != null) on(slot, Signal.UNASSIGNED);
@@ -294,7 +294,7 @@ final class PartitionLifecycle {
     private void closeUnassigned(PartitionSlot slot, Partition partition) {
         LOG.info("this node is not a replica of partition {} any more", partition);
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        boolean keepsRecords = new Removal.Unassignment(partition, context.nodeId(), image.get()).keepsRecords();
+        boolean keepsRecords = new Removal.Unassignment(partition, image.get()).keepsRecords();
         BlockingOperation close = log -> {
             if (keepsRecords) context.logDirectories().of(log).strays().markConflict(log);
             log.close();

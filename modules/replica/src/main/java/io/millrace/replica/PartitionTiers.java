@@ -7,6 +7,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.StoreCommand.Replacement;
+import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.OffsetRange;
@@ -152,6 +153,16 @@ public final class PartitionTiers extends ReplicaTiers {
         if (objects == null || objects.offsets().end() <= log.startOffset()) return false;
         int localEpoch = log.epochs().epochOf(objects.offsets().end() - 1);
         return localEpoch >= 0 && objects.lastEpoch() >= 0 && localEpoch != objects.lastEpoch();
+    }
+
+    /// Whether a leader with an older disk may have uploaded other records in place of those of this follower.
+    boolean mayHaveOtherRecordsThanStore() {
+        return remote().hasRecords()
+                && (TruncationGuard.hasMissedComparison(partition)
+                        || History.of(replication.image())
+                                .isRestoredBetween(
+                                        partition.role().lastEpoch(),
+                                        partition.state().leaderEpoch()));
     }
 
     /// Closes the partition, and opens it again with an empty log that begins where the store ends.

@@ -14,10 +14,12 @@ sealed interface Removal {
     record Restart(Partition partition) implements Removal {}
 
     /// This node is no replica in `image`.
-    record Unassignment(Replica replica, int node, ClusterImage image) implements Removal {}
+    record Unassignment(Replica replica, ClusterImage image) implements Removal {}
 
     /// The leader of a partition that has moved away has checked its own log.
-    record Move(Answer answer) implements Removal {}
+    ///
+    /// @param hasMissedComparison whether a leader was elected without this replica, and without proof
+    record Move(Answer answer, boolean hasMissedComparison) implements Removal {}
 
     /// Whether the records are set aside first, because they may have been acknowledged and exist nowhere else.
     default boolean keepsRecords() {
@@ -25,16 +27,14 @@ sealed interface Removal {
             case Truncation(var partition) -> TruncationGuard.hasMissedComparison(partition);
             // the leader may have handed other records at these offsets to consumers, or to the object store
             case Restart(var partition) ->
-                TruncationGuard.hasMissedComparison(partition)
-                        && (!partition.config().consumers().isEmpty()
-                                || partition.tiers().remote().hasRecords())
+                (partition.tiers().mayHaveOtherRecordsThanStore()
+                                || (TruncationGuard.hasMissedComparison(partition)
+                                        && !partition.config().consumers().isEmpty()))
                         && partition.log().startOffset() < partition.logEndOffset();
-            // its log was never compared, or the quorum has lost the assignment instead of moving the partition
-            case Unassignment(var replica, int node, var image) ->
-                (replica.state().verification().uncompared().contains(node)
-                                && !image.wasDeleted(replica.id().topicId()))
-                        || new GuessedHistory(image).mayHaveForgotten(replica.id(), replica.state());
-            case Move(var answer) -> answer == Answer.DIFFERS;
+            // after a skip, the quorum may have lost the assignment instead of moving the partition
+            case Unassignment(var replica, var image) ->
+                new GuessedHistory(image).mayHaveForgotten(replica.id(), replica.state());
+            case Move(var answer, boolean hasMissedComparison) -> hasMissedComparison || answer == Answer.DIFFERS;
         };
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.logdir.PartitionName;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -119,6 +120,9 @@ public final class StrayDirectories {
             // an empty file fits on most full disks
             logDir.disk().openToAppend(dir.resolve(LogFileNames.CONFLICT)).close();
             logDir.disk().syncDirectory(dir);
+        } catch (NoSuchFileException e) {
+            unmarkedConflicts.remove(dir);
+            LOG.debug("{} has been set aside meanwhile, or never had files", dir, e);
         } catch (IOException e) {
             unmarkedConflicts.add(dir);
             LOG.error("cannot mark {} as in conflict: copy it elsewhere before this node restarts", dir, e);
