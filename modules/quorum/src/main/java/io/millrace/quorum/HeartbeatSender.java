@@ -250,11 +250,7 @@ final class HeartbeatSender {
 
     /// Only if the metadata confirms it: a controller with an older disk has forgotten the registration.
     private void onRemoved(HeartbeatRequest sent, String why) {
-        if (metadataCache
-                .newest()
-                .node(sent.node())
-                .filter(node -> node.incarnation().equals(sent.incarnation()))
-                .isPresent()) return;
+        if (metadataCache.newest().hasIncarnation(sent.node(), sent.incarnation())) return;
         if (removed.complete(why)) LOG.error("{}", why);
         isClosed = true;
     }

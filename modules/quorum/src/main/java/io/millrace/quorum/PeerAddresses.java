@@ -105,7 +105,7 @@ public final class PeerAddresses {
     /// cluster. Others that are not in the image may register later: in a new cluster even the controller, and
     /// without its address this node could not fetch any later image.
     ///
-    /// After all nodes have moved, the image has their old addresses until they register. They can only do so if the
+    /// After all nodes have moved, the image has their old addresses until they register. They do so only if the
     /// addresses from their handshakes stay.
     void updateFrom(ClusterImage image) {
         apply(() -> {

@@ -7,11 +7,13 @@ import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Fork;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -57,6 +59,9 @@ public final class Quorum implements AutoCloseable {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> diverged = new CompletableFuture<>();
     private volatile boolean isDivergedLogReleased;
+
+    /// The forks in this node's own Raft log. Written on the quorum loop, read by the thread that starts the node.
+    private volatile List<Fork> loggedForks = List.of();
 
     /// The Raft log that [#close] has to close.
     private volatile @Nullable MetadataLog open;
@@ -241,6 +246,14 @@ public final class Quorum implements AutoCloseable {
         return diverged.isDone() && (peers().isRegistered() || peers().voter().hasDiverged());
     }
 
+    /// Whether this node is a voter whose log Raft has not compared since the last loss. Thread-safe.
+    boolean mayHaveDiverged(int node) {
+        var properties = image().properties();
+        return properties.voters().contains(node)
+                && peers().votersOfOwnLog().contains(node)
+                && !properties.lastLossyFork().map(loggedForks::contains).orElse(true);
+    }
+
     /// Lets [#close] set a diverged Raft log aside: what this node still needs of it is saved. Thread-safe.
     public void releaseDivergedLog() {
         isDivergedLogReleased = true;
@@ -383,6 +396,7 @@ public final class Quorum implements AutoCloseable {
                 if (applied.entries() == null) source.recentEntries().reset(index);
                 else applied.entries().forEach(entry -> source.recentEntries().add(entry, maxBytes));
                 source.recentEntries().advance(index);
+                loggedForks = applied.image().properties().forks();
                 source.localController().onCommitted(applied);
             });
         }

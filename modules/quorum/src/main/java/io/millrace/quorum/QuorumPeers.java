@@ -419,7 +419,7 @@ public final class QuorumPeers {
     /// Whether this node may register. It first has to find a controller that knows all voters: a node with an older
     /// disk may take itself for the only voter. Thread-safe.
     public boolean mayRegister() {
-        return hasFoundController || isOnlyVoter();
+        return (hasFoundController && !quorum.mayHaveDiverged(context.nodeId())) || isOnlyVoter();
     }
 
     /// Starts sending heartbeats to the controller. Thread-safe.

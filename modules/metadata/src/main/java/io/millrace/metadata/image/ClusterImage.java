@@ -243,6 +243,11 @@ public final class ClusterImage {
         return Optional.ofNullable(nodes.get(id));
     }
 
+    /// Whether this process of a node is registered.
+    public boolean hasIncarnation(int id, Uuid incarnation) {
+        return node(id).filter(node -> node.incarnation().equals(incarnation)).isPresent();
+    }
+
     public boolean isOnlyVoter(int node) {
         return properties.voters().equals(List.of(node));
     }

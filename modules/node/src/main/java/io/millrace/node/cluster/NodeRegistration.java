@@ -87,6 +87,11 @@ public final class NodeRegistration {
             var command = (config.hasRack() ? node : node.keepingRackIn(image)).replacingNodeIn(image);
             var response = registration.submit(roles.addTo(command, image), COMMAND_TIMEOUT);
             if (!(response instanceof Refused(var code, var message))) {
+                // a node with an older disk may have responded as the controller
+                if (!quorum.image().hasIncarnation(node.id(), node.incarnation())) {
+                    Thread.sleep(RETRY_DELAY);
+                    continue;
+                }
                 ReachabilityCheck.warnAboutClients(node.id(), node.endpoints(), image);
                 break;
             }
