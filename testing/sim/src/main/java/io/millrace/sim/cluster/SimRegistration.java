@@ -74,6 +74,10 @@ final class SimRegistration {
                         onRefused(refused, () -> register(next));
                         return;
                     }
+                    if (!quorum.image().hasIncarnation(node.id(), running.incarnation())) {
+                        loop.schedule(RETRY_DELAY_NS, () -> register(next));
+                        return;
+                    }
                     var directories = running.logDirectories();
                     quorum.peers().startHeartbeats(running.incarnation(), directories::status);
                     directories.onRegistered();

@@ -113,6 +113,11 @@ final class Operator {
         run("moving %s to %s".formatted(topic, replicas), admin.move(topic, 0, replicas));
     }
 
+    /// Moves the first partition to all nodes that run, as the balancer replaces a lost node.
+    void moveToAll(String topic) {
+        run("moving %s to %s".formatted(topic, running), admin.move(topic, 0, List.copyOf(running)));
+    }
+
     private <T> boolean run(String what, Promise<Outcome<T>> request) {
         var outcome = timeline.await(request);
         site.simulation().trace(() -> what + ": " + outcome.error());

@@ -82,7 +82,10 @@ public final class RollbackSimulation implements Simulation {
         site.watchLogs(() -> {
             simulation.trace(() -> "%d nodes; restored: %s".formatted(nodes.size(), scope));
             var snapshots = workUntilSnapshot();
-            var mirror = scope == Scope.ALL && random.nextBoolean() ? new MirrorSite(site, random.split()) : null;
+            // a tiered source cannot be read whole until its newer backups are adopted
+            var mirror = scope == Scope.ALL && random.nextBoolean() && !isTiered
+                    ? new MirrorSite(site, random.split())
+                    : null;
             var kept = new ArrayList<>(scope == Scope.ALL ? withoutAudit(0) : List.of());
             workUntilOutage();
             kept.addAll(restore(snapshots));
@@ -125,7 +128,7 @@ public final class RollbackSimulation implements Simulation {
             firstAuditRecord = clients.acknowledged().size();
             timeline.runFor(COPY_MS);
         }
-        work(random.nextInt(4));
+        work(Math.max(0, random.nextInt(-1, 4)));
         timeline.runFor(random.nextInt(1_500));
         if (random.nextInt(4) == 0) operator.move(Operator.ORDERS);
         awaitCopies();
@@ -176,6 +179,7 @@ public final class RollbackSimulation implements Simulation {
                         && site.quorum(id).image().nodes().size() < nodes.size())
                     throw new InvariantViolation(
                             "H7", "node %d serves with a controller from before the voters".formatted(id));
+            if (random.nextBoolean()) operator.moveToAll(Operator.ORDERS);
             work(random.nextInt(3));
         }
         start(nodes);
@@ -230,8 +234,9 @@ public final class RollbackSimulation implements Simulation {
         for (var record : kept)
             if (!found.contains(record.text()))
                 throw new InvariantViolation("H3", record + " is neither served nor set aside");
+        // a segment may keep conflicting records that retention has deleted
         for (var topic : Operator.topics(image))
-            if (!stored.areReplicasEqual(topic))
+            if (!topic.name().equals(Operator.AUDIT) && !stored.areReplicasEqual(topic))
                 throw new InvariantViolation("H4", "replicas in sync differ: " + topic);
         boolean looksRestored = image.properties().lastLossyFork().isPresent() || hasFile("-stray");
         if (hasFile("metadata.lost"))

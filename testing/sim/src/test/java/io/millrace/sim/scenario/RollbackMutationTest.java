@@ -65,11 +65,11 @@ class RollbackMutationTest {
                         "hasOtherObjects",
                         new ReturnValue(false)),
                 new Mutation(
-                        "trust every move after a possible loss",
+                        "delete a replica that was moved before its log was compared",
                         "H3",
-                        "metadata.history.RecordedHistory",
-                        "mayHaveLostSince",
-                        new ReturnValue(false)),
+                        "replica.MovedReplicaDeletion",
+                        "onAnswer",
+                        new RemoveCall("keepsRecords")),
                 new Mutation(
                         "serve with a controller from before the voters joined",
                         "H3 H4 H7",
