@@ -310,7 +310,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: bdb3923e73f09cbc7f65565ffa3071e7dffa5d9063bc318486f51b4f498cb676
+        checksum/settings: b749a351bad7e991c8338960ed6348c14ae736fe10045b3e3bacbcc2b802bbbe
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.
