@@ -11,36 +11,33 @@ import java.util.function.LongPredicate;
 ///
 /// @param offset one past the last offset
 /// @param epoch  the leader epoch of the last batch; -1 without one
-record SegmentEnd(long offset, int epoch) {
+/// @param mayBeFlipped whether one bit in the offset of that batch explains an overlap with the next segment
+record SegmentEnd(long offset, int epoch, boolean mayBeFlipped) {
 
     /// Reads the headers, and verifies the batches that go beyond `nextBase`.
     ///
     /// No checksum covers the base offset of a batch. So a last batch that follows a gap may be corrupt, and
-    /// counts only if its end is expected, and the time index names an existing batch.
-    ///
-    /// @param listedEnd  the end according to the checkpoint; -1 without an entry
-    /// @param isExpected accepts other ends, unless one flipped bit explains why the end is not `nextBase`
-    static SegmentEnd read(Disk disk, Segment segment, long nextBase, long listedEnd, LongPredicate isExpected)
-            throws IOException {
-        var certain = new SegmentEnd(segment.baseOffset(), -1);
+    /// counts only if `isExpected` accepts its end. If one bit explains it, the time index has to agree too.
+    static SegmentEnd read(Disk disk, Segment segment, long nextBase, LongPredicate isExpected) throws IOException {
+        var certain = new SegmentEnd(segment.baseOffset(), -1, false);
         var last = certain;
         long indexed = segment.timeIndex().readLastOffset();
         boolean fitsIndex = indexed < 0;
-        boolean mayBeFlipped = false;
         try (var file = disk.openToRead(segment.files().recordFile())) {
             var cursor = BatchCursor.headers(file, 0, segment.sizeBytes(), segment.baseOffset());
             while (cursor.next()) {
                 if (cursor.nextOffset() > nextBase && !cursor.crcMatches()) return certain;
                 var previous = last;
-                last = new SegmentEnd(cursor.nextOffset(), cursor.header().partitionLeaderEpoch());
-                certain = cursor.header().baseOffset() == previous.offset ? last : previous;
                 long base = cursor.header().baseOffset();
-                long unflipped = base + nextBase - last.offset;
-                mayBeFlipped = unflipped >= previous.offset && Long.bitCount(base ^ unflipped) == 1;
+                long unflipped = base + nextBase - cursor.nextOffset();
+                boolean mayBeFlipped = unflipped >= previous.offset && Long.bitCount(base ^ unflipped) == 1;
+                last = new SegmentEnd(cursor.nextOffset(), cursor.header().partitionLeaderEpoch(), mayBeFlipped);
+                certain = base == previous.offset ? last : previous;
                 fitsIndex |= cursor.header().lastOffset() == indexed;
             }
-            boolean isPlausible = last.offset == listedEnd || (!mayBeFlipped && isExpected.test(last.offset));
-            return cursor.problem().isEmpty() && fitsIndex && isPlausible ? last : certain;
+            return cursor.problem().isEmpty() && (fitsIndex || !last.mayBeFlipped) && isExpected.test(last.offset)
+                    ? last
+                    : certain;
         } catch (BadSectorException _) {
             return certain;
         }

@@ -70,23 +70,21 @@ final class StaleSegments {
     private void check(Segment segment, long nextBase) throws IOException {
         if (isKnownToEndAt(segment, nextBase)) return;
         long base = segment.baseOffset();
-        var entry = listed.get(base);
-        var end = SegmentEnd.read(
-                dir.disk(), segment, nextBase, entry == null ? -1 : entry.endOffset(), this::mayEndAfterGap);
+        var end = SegmentEnd.read(dir.disk(), segment, nextBase, offset -> mayEndAfterGap(segment, offset));
         if (isBeforeStart(segment, end.offset())) {
             delete(segments.headMap(base, true), "the log starts at offset " + startOffset);
             return;
         }
-        delete(
-                segments.subMap(base, false, end.offset(), false),
-                "its offsets belong to the segment at offset " + base);
+        var overlapped = segments.subMap(base, false, end.offset(), false);
+        if (end.mayBeFlipped()) setAside(overlapped);
+        else delete(overlapped, "its offsets belong to the segment at offset " + base);
         var next = segments.higherEntry(base);
         if (next == null || end.offset() < durablePoint) return;
         boolean isAdjacent = next.getKey() == end.offset();
         boolean isOfEarlierTopic =
                 hasEarlierTopic && !listed.containsKey(next.getKey()) && (isAdjacent || next.getKey() > startOffset);
         if (isOfEarlierTopic || (isAdjacent && end.hasLaterEpochThan(dir.disk(), next.getValue())))
-            setAside(next.getValue());
+            setAside(segments.tailMap(next.getKey(), true));
     }
 
     /// Whether the batches need not be read. Without a checkpoint, that could be all batches of the node.
@@ -103,8 +101,10 @@ final class StaleSegments {
         return entry != null && entry.describes(segment) ? entry.endOffset() : -1;
     }
 
-    private boolean mayEndAfterGap(long offset) {
-        return isCompacted && (segments.containsKey(offset) || offset == durablePoint);
+    private boolean mayEndAfterGap(Segment segment, long offset) {
+        var entry = listed.get(segment.baseOffset());
+        return (entry != null && entry.endOffset() == offset)
+                || (isCompacted && (segments.containsKey(offset) || offset == durablePoint));
     }
 
     /// Whether the log begins with a later segment, and has flushed all before that segment. A compaction may have
@@ -130,12 +130,13 @@ final class StaleSegments {
         stale.clear();
     }
 
-    /// No other segment has the offsets from `first` on, so the records are kept.
-    private void setAside(Segment first) throws IOException {
-        var stale = segments.tailMap(first.baseOffset(), true);
+    /// Keeps the records, since they may be in no other segment.
+    private void setAside(NavigableMap<Long, Segment> stale) throws IOException {
         for (var segment : stale.descendingMap().values()) {
             var kept = LogFileNames.of(dir.path(), segment.baseOffset(), LogFileNames.TRUNCATED_SUFFIX);
-            LOG.warn("a segment from before a truncation, or of an earlier topic, is set aside as {}", kept);
+            LOG.warn(
+                    "a segment from before a truncation or compaction, or of an earlier topic, is set aside as {}",
+                    kept);
             dir.disk().rename(segment.files().recordFile(), kept);
         }
         stale.clear();
