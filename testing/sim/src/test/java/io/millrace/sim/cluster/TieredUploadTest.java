@@ -20,6 +20,7 @@ import io.millrace.model.record.BatchBuilder;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.workload.LossyTopicWorkload;
 import io.millrace.tiering.access.ObjectKeys;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -291,7 +292,8 @@ class TieredUploadTest {
     void objectsGoAlthoughSomeDeletionsFail(StoreFault fault) {
         cluster.createColdTopic(TOPIC, 30);
         cluster.settle();
-        cluster.fail(request -> request.method() == DELETE && request.key().hashCode() % 2 == 0, fault);
+        var stuck = Collections.min(cluster.objects());
+        cluster.fail(request -> request.method() == DELETE && request.key().equals(stuck), fault);
         cluster.client.deleteRecords(TOPIC, 30);
         cluster.runFor(5_000);
         assertNotEquals(Set.of(), cluster.objects());
