@@ -8,6 +8,7 @@ import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.PeerAddressFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The files `cluster.*` of a data directory, with which a node finds its cluster.
@@ -17,6 +18,7 @@ final class ClusterFiles {
 
     /// Restores damaged files from their backups. Call this before any of them is read.
     static void repair(Path dataDir, JoinOptions joinOptions) throws StartupException {
+        if (!Files.isDirectory(dataDir)) return;
         try {
             ClusterKeyFile.repair(dataDir, joinOptions.key().isPresent());
             PeerAddressFile.repair(dataDir.resolve(DataDirSetup.ADDRESS_FILE));
