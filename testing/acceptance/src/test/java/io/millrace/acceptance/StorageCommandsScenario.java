@@ -100,10 +100,10 @@ class StorageCommandsScenario {
     void aVerificationFindsMissingCorruptAndOrphanedObjects() throws IOException {
         var topic = tieredTopic();
         assertEquals(
-                0,
+                "[]",
                 run(0, "storage", "verify", topic.name(), "--deep", "--json")
                         .at("/findings")
-                        .size());
+                        .toString());
         var objects = largeObjects(topic);
         var bytes = Files.readAllBytes(objects.get(1));
         bytes[5_000] ^= 1;

@@ -20,13 +20,14 @@ public record RestoreNotes(Reading<Boolean> isKept, Reading<Adoption> noted, boo
     /// Reads the notes of one partition after the other, in the order of a listing. Belongs to one event loop.
     public static final class Reader {
 
-        private final Notes notes;
+        private final StoreAccess access;
         private @Nullable Reading<IdSet> keptTopics;
         private @Nullable PartitionId lastPartition;
         private RestoreNotes last = NONE;
 
+        /// @param access need not have the metadata yet
         public Reader(StoreAccess access) {
-            this.notes = new Notes(access);
+            this.access = access;
         }
 
         /// The notes about the partition of a key, if it has any.
@@ -37,7 +38,7 @@ public record RestoreNotes(Reading<Boolean> isKept, Reading<Adoption> noted, boo
         /// Fails only if the store does.
         public Task<RestoreNotes> read(PartitionId partition) {
             if (partition.equals(lastPartition)) return Task.of(last);
-            var topics = keptTopics == null ? notes.keptTopics().read() : Task.of(keptTopics);
+            var topics = keptTopics == null ? new Notes(access).keptTopics().read() : Task.of(keptTopics);
             return topics.then(kept -> read(partition, kept)).onSuccess(read -> {
                 lastPartition = partition;
                 last = read;
@@ -46,6 +47,7 @@ public record RestoreNotes(Reading<Boolean> isKept, Reading<Adoption> noted, boo
 
         private Task<RestoreNotes> read(PartitionId partition, Reading<IdSet> kept) {
             keptTopics = kept;
+            var notes = new Notes(access);
             return switch (kept) {
                 case Reading.Present<IdSet>(var topics) -> {
                     var isKept = new Reading.Present<>(topics.contains(IdSet.idOf(partition.topicId())));
