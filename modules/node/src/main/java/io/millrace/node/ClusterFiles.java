@@ -18,7 +18,8 @@ final class ClusterFiles {
 
     /// Restores damaged files from their backups. Call this before any of them is read.
     static void repair(Path dataDir, JoinOptions joinOptions) throws StartupException {
-        if (!Files.isDirectory(dataDir)) return;
+        // refuses a file, below which every name would count as existing
+        if (Files.exists(dataDir)) DataDirSetup.create(dataDir);
         try {
             ClusterKeyFile.repair(dataDir, joinOptions.key().isPresent());
             PeerAddressFile.repair(dataDir.resolve(DataDirSetup.ADDRESS_FILE));
