@@ -64,7 +64,9 @@ public record Fork(long id, int number, long parent, long index, Cause cause, Sk
             int epoch = state.leaderEpoch();
             int next = epoch - baseEpoch > Math.min(epochGap, ORDINARY_EPOCHS) ? epoch + epochGap : minEpoch();
             if (next == epoch || epoch > MAX_EPOCH - epochGap) return state;
-            var skipped = state.inEpoch(next);
+            // a disk that returns with the last complete replica is recognised by the partition epoch
+            boolean isLost = state.inSync().isEmpty() && state.eligibleLeaders().isEmpty();
+            var skipped = isLost ? state.withEpochs(next, state.partitionEpoch()) : state.inEpoch(next);
             return state.awaitsLeaderAfterRecovery() ? skipped.asUnclean(ClusterLevel.RECORDED_HISTORY) : skipped;
         }
     }

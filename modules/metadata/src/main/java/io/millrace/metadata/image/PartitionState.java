@@ -205,7 +205,7 @@ public record PartitionState(
                 .asSuccessorOf(this);
     }
 
-    private PartitionState withEpochs(int leaderEpoch, int partitionEpoch) {
+    PartitionState withEpochs(int leaderEpoch, int partitionEpoch) {
         return new PartitionState(
                 replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move, verification);
     }
