@@ -86,6 +86,10 @@ public final class CopyProgram {
             }
         } catch (KafkaException e) {
             System.out.println("restarting " + e.getClass().getSimpleName());
+        } catch (IllegalStateException e) {
+            // a race in Kafka's consumer: its network thread sees a new leader epoch while poll() collects records
+            if (!"Cannot set a new position without a valid current position".equals(e.getMessage())) throw e;
+            System.out.println("restarting " + e.getClass().getSimpleName());
         }
     }
 
