@@ -79,7 +79,7 @@ public record RedundantFile<T>(Disk disk, Path path, Codec<T> codec) {
         } catch (TransientDiskException e) {
             throw e;
         } catch (IOException e) {
-            // whoever needs the file reports its failure, and a malformed backup alone does not show a loss
+            // the caller reports a failure of the file, and a malformed backup alone does not show a loss
             if (isBackup) LOG.warn("{} cannot be used: {}", copy, e.getMessage());
             if (!isBackup || e instanceof BadSectorException || e instanceof FileSystemException) failures.add(e);
             return Optional.empty();
