@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes that an administrative operation makes. A dry run checks and prints the plan that a real run executes.
 ///
 /// The order of the steps is safe to interrupt: after any step no record is at risk, and the same operation plans
-/// the remaining steps.
+/// the remaining steps. `CostSurvey.of(kafka, plan)` counts the [Costs] of a plan.
 ///
 /// @param steps    empty if the cluster is as wanted
 /// @param warnings what the user should know, as parts of sentences

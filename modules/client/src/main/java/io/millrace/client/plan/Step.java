@@ -16,6 +16,11 @@ public interface Step {
         return List.of();
     }
 
+    /// What the step does to records, offsets or settings.
+    default List<Effect> effects() {
+        return List.of();
+    }
+
     /// Asks the cluster whether it would accept the change. No step of the plan has run yet.
     default void validate(RequestSender kafka) throws IOException, InterruptedException {}
 
