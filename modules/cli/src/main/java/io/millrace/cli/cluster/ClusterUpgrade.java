@@ -53,7 +53,8 @@ final class ClusterUpgrade extends AdminCommand {
             "links resolve their start to offsets and move share groups whole; in active-active, groups of the same name share their offsets",
             "idle partitions go dormant, and nodes can be dedicated controllers or brokers",
             "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere",
-            "restores and full outages are recorded, and leader epochs never go back for running clients");
+            "restores and full outages are recorded, and leader epochs never go back for running clients",
+            "deletions can be undone while applications run");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+
 /// The feature level of the cluster: which metadata records the controller may write. Nodes of an older release
 /// cannot read the records of a higher level, so a cluster stays at its level until somebody raises it.
 ///
@@ -86,7 +87,11 @@ public enum ClusterLevel {
     DEMOTION(21),
 
     /// The metadata has a [Fork] for each full outage, restore and recovery. Older releases cannot read it.
-    RECORDED_HISTORY(22);
+    RECORDED_HISTORY(22),
+
+    /// Topics are saved before their deletion, and backups have the whole state of share groups. Older releases
+    /// read neither those records of the metadata nor such backups.
+    UNDO(23);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -113,7 +118,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = RECORDED_HISTORY;
+    public static final ClusterLevel NEWEST = UNDO;
 
     private final short number;
 

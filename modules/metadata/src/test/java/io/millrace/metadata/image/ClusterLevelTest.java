@@ -43,6 +43,7 @@ class ClusterLevelTest {
         assertEquals(20, ClusterLevel.LARGE_CLUSTERS.number());
         assertEquals(21, ClusterLevel.DEMOTION.number());
         assertEquals(22, ClusterLevel.RECORDED_HISTORY.number());
+        assertEquals(23, ClusterLevel.UNDO.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 
