@@ -28,6 +28,7 @@ import io.millrace.broker.admin.LinkHandler;
 import io.millrace.broker.admin.ListConfigResourcesHandler;
 import io.millrace.broker.admin.ListPartitionReassignmentsHandler;
 import io.millrace.broker.admin.MetadataHandler;
+import io.millrace.broker.admin.OwnerHandlers;
 import io.millrace.broker.admin.SecuritySettingChanges;
 import io.millrace.broker.admin.StorageHandler;
 import io.millrace.broker.admin.UnregisterBrokerHandler;
@@ -174,6 +175,7 @@ public final class ApiTable {
         var alterConfigsHandlers = new AlterConfigsHandlers(
                 quorum, securityChanges, keyOrder, configs, context.loggerLevels(), context.nodeId());
         var barrier = context.metadataBarrier();
+        var owners = new OwnerHandlers(quorum, barrier);
         var lastAdministrator = new LastAdministratorCheck(rules, configs);
         var aclHandlers = new AclHandlers(rules != null, lastAdministrator, quorum, barrier, context.newIds());
         var tokenHandlers =
@@ -227,7 +229,7 @@ public final class ApiTable {
         register(ApiKeys.CREATE_ACLS, 1, 3, aclHandlers::create);
         register(ApiKeys.DELETE_ACLS, 1, 3, aclHandlers::delete);
         var describeConfigs = new DescribeConfigsHandler(configs, context.loggerLevels(), context.nodeId());
-        register(ApiKeys.DESCRIBE_CONFIGS, 1, 4, describeConfigs);
+        register(ApiKeys.DESCRIBE_CONFIGS, 1, 4, owners.describing(describeConfigs));
         register(ApiKeys.ALTER_CONFIGS, 0, 2, alterConfigsHandlers::alterConfigs);
         var logDirs = new DescribeLogDirsHandler(shards, context.logDirs());
         var describeLogDirs = new SequentialHandler<>(logDirs, loops, DescribeLogDirsHandler::isAboutPartitions);
@@ -242,7 +244,11 @@ public final class ApiTable {
         register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, 1, 3, tokenHandlers::describe);
         register(ApiKeys.DELETE_GROUPS, 0, 3, new DeleteGroupsHandler(context.busyWorkers()));
         register(ApiKeys.ELECT_LEADERS, 0, 2, new ElectLeadersHandler(quorum, barrier));
-        register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, alterConfigsHandlers::incrementalAlterConfigs);
+        register(
+                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                0,
+                1,
+                owners.altering(alterConfigsHandlers::incrementalAlterConfigs));
         register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1, new AlterPartitionReassignmentsHandler(quorum, barrier));
         var listPartitionReassignments = new BalancePlanHandler(
                 new StorageHandler(

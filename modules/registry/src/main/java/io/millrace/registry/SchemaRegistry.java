@@ -208,4 +208,9 @@ public final class SchemaRegistry {
                 };
         };
     }
+
+    /// Whether exactly this subject has a version that is not deleted.
+    public boolean hasActiveVersion(String subject) {
+        return state.latest(subject) != null;
+    }
 }

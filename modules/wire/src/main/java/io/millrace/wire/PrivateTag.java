@@ -71,6 +71,14 @@ public enum PrivateTag {
     LAST_ADMINISTRATOR(20_001),
     ACCESS_QUESTION(20_003),
 
+    // DescribeConfigs, IncrementalAlterConfigs
+    /// A question about the owners of objects, its answer, or changes of owners (`OwnerCodec`).
+    OWNERS(20_110),
+
+    // OffsetCommit
+    /// Marks a commit as an administrator's change, for the audit log.
+    OFFSET_RESET(20_111),
+
     // DescribeLogDirs
     BUILD_VERSION(20_000),
     BUILD_COMMIT(20_001),

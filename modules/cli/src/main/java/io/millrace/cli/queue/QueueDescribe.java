@@ -6,9 +6,11 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.StallOutput;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.Owners;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.queue.QueuePartition;
 import io.millrace.client.queue.QueueQueries;
+import io.millrace.model.owner.OwnedObject;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
@@ -36,6 +38,7 @@ final class QueueDescribe extends QueueCommand {
             return ExitCode.OK;
         }
         out().println(QueueText.line("queue", name));
+        Owners.of(kafka, OwnedObject.queue(name)).ifPresent(owner -> out().println(QueueText.line("owner", owner)));
         QueueText.counts(queue.counts(), nowMs).forEach(out()::println);
         StallOutput.lines(queue.stalls()).forEach(out()::println);
         for (var header : QueuePartition.ignoredHeaders(queue.partitions())) {

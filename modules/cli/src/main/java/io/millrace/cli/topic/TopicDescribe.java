@@ -7,6 +7,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
@@ -15,6 +16,7 @@ import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
+import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.retention.HeldRecords;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "While partitions move to other nodes, a second table shows how far each is.",
             "With retention.consumers, a table shows which groups keep how many records from being deleted.",
             "Lists settings that differ from their defaults, and always the topic's durability.",
-            "JSON: {\"name\",\"id\",\"internal\",\"sizeBytes\",",
+            "JSON: {\"name\",\"id\",\"internal\",\"owner\",\"sizeBytes\",",
             "  \"partitions\":[{\"partition\",\"leader\",\"replicas\",\"inSync\",\"earliest\",\"latest\",\"sizeBytes\"}],",
             "  \"moves\":[{\"partition\",\"adding\",\"removing\",\"copiedPercent\"}],",
             "  \"heldBy\":[{\"group\",\"records\"}],",
@@ -118,9 +120,11 @@ final class TopicDescribe extends AdminCommand {
             List<Row> rows,
             List<ReplicaMove> moves,
             List<HeldRecords> held,
-            List<Setting> configs) {
+            List<Setting> configs)
+            throws Exception {
         out().println("topic       " + topic.name() + (topic.isInternal() ? " (internal)" : ""));
         out().println("id          " + topic.topicId());
+        Owners.of(kafka(), OwnedObject.topic(name)).ifPresent(owner -> out().println("owner       " + owner));
         out().println("partitions  " + rows.size());
         out().println("replicas    " + TopicMetadata.replicationFactor(topic));
         var source = configs.stream()
@@ -170,39 +174,47 @@ final class TopicDescribe extends AdminCommand {
             List<Row> rows,
             List<ReplicaMove> moves,
             List<HeldRecords> held,
-            List<Setting> configs) {
+            List<Setting> configs)
+            throws Exception {
         print(Json.object(
-                "name", topic.name(),
-                "id", topic.topicId().toString(),
-                "internal", topic.isInternal(),
-                "sizeBytes", totalBytes(rows),
+                "name",
+                topic.name(),
+                "id",
+                topic.topicId().toString(),
+                "internal",
+                topic.isInternal(),
+                "owner",
+                Owners.of(kafka(), OwnedObject.topic(name)).orElse(null),
+                "sizeBytes",
+                totalBytes(rows),
                 "partitions",
-                        Json.array(
-                                rows,
-                                row -> Json.object(
-                                        "partition", row.partition(),
-                                        "leader", row.leader(),
-                                        "replicas", row.replicas(),
-                                        "inSync", row.inSync(),
-                                        "earliest", row.earliest(),
-                                        "latest", row.latest(),
-                                        "sizeBytes", row.sizeBytes())),
+                Json.array(
+                        rows,
+                        row -> Json.object(
+                                "partition", row.partition(),
+                                "leader", row.leader(),
+                                "replicas", row.replicas(),
+                                "inSync", row.inSync(),
+                                "earliest", row.earliest(),
+                                "latest", row.latest(),
+                                "sizeBytes", row.sizeBytes())),
                 "moves",
-                        Json.array(
-                                moves,
-                                move -> Json.object(
-                                        "partition", move.partition().partition(),
-                                        "adding", move.adding(),
-                                        "removing", move.removing(),
-                                        "copiedPercent", move.copiedPercent())),
-                "heldBy", Json.array(held, group -> Json.object("group", group.group(), "records", group.count())),
+                Json.array(
+                        moves,
+                        move -> Json.object(
+                                "partition", move.partition().partition(),
+                                "adding", move.adding(),
+                                "removing", move.removing(),
+                                "copiedPercent", move.copiedPercent())),
+                "heldBy",
+                Json.array(held, group -> Json.object("group", group.group(), "records", group.count())),
                 "configs",
-                        Json.array(
-                                configs,
-                                entry -> Json.object(
-                                        "name", entry.name(),
-                                        "value", entry.value(),
-                                        "source", entry.source()))));
+                Json.array(
+                        configs,
+                        entry -> Json.object(
+                                "name", entry.name(),
+                                "value", entry.value(),
+                                "source", entry.source()))));
     }
 
     private static long totalBytes(List<Row> rows) {

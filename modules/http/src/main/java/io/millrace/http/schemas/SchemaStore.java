@@ -5,9 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.config.Owners;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.owner.OwnedObject;
+import io.millrace.model.owner.OwnerChange;
 import io.millrace.registry.SchemaAnswer;
 import io.millrace.registry.SchemaQuery;
 import io.millrace.registry.SchemaRegistry;
@@ -17,8 +20,10 @@ import io.millrace.registry.rest.RegistryRequest;
 import io.millrace.registry.schema.ParsedSchema;
 import io.millrace.registry.state.RegistryError;
 import io.millrace.registry.state.TopicRecord;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +39,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The schema registry of this node. All nodes have the same, because each reads the topic `_schemas` to its end
 /// before it answers.
@@ -47,6 +54,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Any thread may use it. Nothing is read, and no library for schemas is loaded, before the first request.
 public final class SchemaStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaStore.class);
 
     /// How long a request waits for a leader of the topic.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -155,9 +164,37 @@ public final class SchemaStore {
         if (decided.reply().records().isEmpty()) return decided.reply();
         writeLock.lockInterruptibly();
         try {
-            return write(decided, request, access, deadlineNs);
+            // a node may have stopped between an earlier deletion and its release
+            releaseDeletedSubjects();
+            var reply = write(decided, request, access, deadlineNs);
+            if (request.method().equals("DELETE")) releaseDeletedSubjects();
+            return reply;
         } finally {
             writeLock.unlock();
+        }
+    }
+
+    /// Ends the ownership of subjects without versions. A subject gets its owner after its first version, so the
+    /// owners are read before the topic.
+    private void releaseDeletedSubjects() throws InterruptedException {
+        var image = node.image();
+        var releases = new ArrayList<OwnerChange>();
+        image.owners().forEach((object, ownership) -> {
+            if (object.kind() == OwnedObject.Kind.SUBJECT)
+                releases.add(new OwnerChange(object, ownership.owner(), null));
+        });
+        if (releases.isEmpty() || image.remoteLogs().isRestoring()) return;
+        long sinceNs = System.nanoTime();
+        synchronized (this) {
+            var registry = readToEnd(sinceNs).registry();
+            if (!readProblem.isEmpty()) return;
+            releases.removeIf(
+                    release -> registry.hasActiveVersion(release.object().name()));
+        }
+        try {
+            new Owners.Change("", releases).run(node);
+        } catch (IOException e) {
+            LOG.warn("deleted subjects keep their owners until the next change of the registry: {}", e.getMessage());
         }
     }
 

@@ -50,6 +50,7 @@ export class TopicSummary {
       source && `view of ${source}`, this.messages(), this.delayed > 0 && `${count(this.delayed)} delayed`,
       plural(topic.num_partitions, 'partition'), plural(topic.replication_factor, 'replica'),
       topic.size_bytes !== null && bytes(topic.size_bytes), this.perSecond !== null && `${rate(this.perSecond)} messages/s`,
+      topic.owner && `owned by ${topic.owner}`,
       ...topic.held_by.map(held => `${plural(held.messages, 'message')} kept for ${held.group_id}`),
     ].filter(Boolean).map((figure, i) => [i > 0 && ' · ', h('span', null, figure)]));
   }

@@ -1,10 +1,11 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.model.owner.OwnerChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A request to the controller to change the settings of topics, nodes or groups.
+/// A request to the controller to change the settings of topics, nodes or groups, or the owners of objects.
 public sealed interface ConfigCommand extends ControllerCommand {
 
     /// @param value null if the client sent null
@@ -48,6 +49,13 @@ public sealed interface ConfigCommand extends ControllerCommand {
 
         public NewConfigs {
             settings = List.copyOf(settings);
+        }
+    }
+
+    /// Changes the owners of objects: all of them, or none. Response: [ControllerResponse.Done].
+    record SetOwners(List<OwnerChange> changes) implements ConfigCommand {
+        public SetOwners {
+            changes = List.copyOf(changes);
         }
     }
 }

@@ -100,6 +100,7 @@ public final class Controller {
             case TopicCommand.FillTopic fill -> TopicRestoreRules.fill(image, fill);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
             case CreatePartitions create -> PartitionCreation.create(image, create);
+            case ConfigCommand.SetOwners set -> OwnerRules.set(image, set);
             case AlterConfigs alter ->
                 ReplicationFactorChange.addTo(
                         image, ConfigChangeEffects.addTo(image, configChanges.alter(image, alter)));

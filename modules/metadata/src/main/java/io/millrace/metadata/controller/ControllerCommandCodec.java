@@ -45,6 +45,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.MetadataRecordCodec;
+import io.millrace.metadata.image.OwnerCodec;
 import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
@@ -100,6 +101,7 @@ public final class ControllerCommandCodec {
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
             case NodeCommand.DemoteNode _, NodeCommand.ReinstateNode _ -> ClusterLevel.DEMOTION;
+            case ConfigCommand.SetOwners _ -> ClusterLevel.UNDO;
             case LinkCommand _ -> ClusterLevel.LINKS;
             case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election
@@ -355,6 +357,10 @@ public final class ControllerCommandCodec {
                 yield 30;
             }
             case DeleteExpiredTokens() -> 31;
+            case ConfigCommand.SetOwners(var changes) -> {
+                out.bytes(ByteBuffer.wrap(OwnerCodec.encodeChanges(changes)));
+                yield 83;
+            }
         };
     }
 
@@ -406,6 +412,7 @@ public final class ControllerCommandCodec {
             case 29 -> new RenewDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 30 -> new ExpireDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 31 -> new DeleteExpiredTokens();
+            case 83 -> new ConfigCommand.SetOwners(OwnerCodec.decodeChanges(in.bytes()));
             case 32 -> new ReportLostReplicas(in.number(), in.uuid(), in.list(() -> ValueCodecs.partitionId(in)));
             case 33 ->
                 new ReportReturnedReplicas(

@@ -1,6 +1,8 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.owner.OwnedObject;
+import io.millrace.model.owner.Ownership;
 import io.millrace.model.record.ProducerIdRanges;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +30,8 @@ public final class ClusterImage {
             BucketMap.empty(),
             AccessControlImage.NONE,
             RemoteLogs.NONE,
-            Links.NONE);
+            Links.NONE,
+            BucketMap.empty());
 
     private final long index;
     private final ClusterProperties properties;
@@ -38,6 +41,7 @@ public final class ClusterImage {
     private final AccessControlImage accessControl;
     private final RemoteLogs remoteLogs;
     private final Links links;
+    private final BucketMap<OwnedObject, Ownership> owners;
 
     /// The result of [#hash]; null until it is needed. Threads that compute it at the same time get the same value.
     private @Nullable Long hash;
@@ -50,7 +54,8 @@ public final class ClusterImage {
             BucketMap<ConfigResource, Map<String, String>> configs,
             AccessControlImage accessControl,
             RemoteLogs remoteLogs,
-            Links links) {
+            Links links,
+            BucketMap<OwnedObject, Ownership> owners) {
         this.index = index;
         this.properties = properties;
         this.nodes = nodes;
@@ -59,6 +64,7 @@ public final class ClusterImage {
         this.accessControl = accessControl;
         this.remoteLogs = remoteLogs;
         this.links = links;
+        this.owners = owners;
     }
 
     /// Applies `records` and returns the new image; `newIndex` is the index of the last record.
@@ -90,7 +96,7 @@ public final class ClusterImage {
         var sharedTopics = topics.sharing(other.topics);
         var sharedConfigs = configs.sharing(other.configs);
         return new ClusterImage(
-                index, properties, nodes, sharedTopics, sharedConfigs, accessControl, remoteLogs, links);
+                index, properties, nodes, sharedTopics, sharedConfigs, accessControl, remoteLogs, links, owners);
     }
 
     /// Takes no time.
@@ -133,6 +139,11 @@ public final class ClusterImage {
 
     public Links links() {
         return links;
+    }
+
+    /// The objects that cluster files with an owner have declared.
+    public Map<OwnedObject, Ownership> owners() {
+        return owners;
     }
 
     /// Whether this cluster has assigned a producer id that Kafka or an older release may have assigned too.
@@ -279,6 +290,10 @@ public final class ClusterImage {
     /// The resources that have settings of their own.
     public Collection<ConfigResource> configuredResources() {
         return configs.keySet();
+    }
+
+    OwnersBuilder ownersBuilder() {
+        return new OwnersBuilder(owners);
     }
 
     TopicsImage topicsImage() {

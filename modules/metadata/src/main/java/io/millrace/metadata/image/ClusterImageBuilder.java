@@ -39,6 +39,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclSet;
+import io.millrace.model.owner.OwnedObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -73,6 +74,7 @@ final class ClusterImageBuilder {
     private Provenance provenance;
     private final RemoteLogs.Builder remoteLogs;
     private final Links.Builder links;
+    private final OwnersBuilder owners;
 
     /// Whether a record may have changed the contents.
     private boolean hasChanges;
@@ -92,6 +94,7 @@ final class ClusterImageBuilder {
         this.provenance = before.provenance();
         this.remoteLogs = new RemoteLogs.Builder(before.remoteLogs());
         this.links = new Links.Builder(before.links());
+        this.owners = before.ownersBuilder();
     }
 
     void add(MetadataRecord record) {
@@ -150,6 +153,7 @@ final class ClusterImageBuilder {
             case ViewCreated(var view) -> createView(view);
             case ViewDeleted(var id) -> {
                 check(views.find(id).isPresent(), "there is no view " + id);
+                owners.remove(OwnedObject.topic(views.find(id).orElseThrow().name()));
                 views = views.without(id);
                 remoteLogs.removeTopic(id);
                 provenance = provenance.without(id);
@@ -177,19 +181,31 @@ final class ClusterImageBuilder {
             case BackupAwaited(var topic, boolean isAwaited) -> remoteLogs.setAwaitingBackup(topic, isAwaited);
             case ConfigSet(var resource, var name, var value) ->
                 changeConfigs(resource, settings -> settings.put(name, value));
-            case ConfigUnset(var resource, var name) -> changeConfigs(resource, settings -> settings.remove(name));
+            case ConfigUnset(var resource, var name) -> {
+                changeConfigs(resource, settings -> settings.remove(name));
+                owners.onConfigUnset(resource, name);
+            }
+            case MetadataRecord.OwnerSet(var object, var ownership) -> owners.set(object, ownership);
             case QuotaSet(var entity, var name, double limit) ->
                 changeQuotas(entity, limits -> limits.put(name, limit));
-            case QuotaUnset(var entity, var name) -> changeQuotas(entity, limits -> limits.remove(name));
+            case QuotaUnset(var entity, var name) -> {
+                changeQuotas(entity, limits -> limits.remove(name));
+                owners.onQuotaUnset(entity, name, accessControl);
+            }
             case DiskQuotaExceeded(var prefix, boolean isExceeded) -> changeExceededDiskQuotas(prefix, isExceeded);
             case ScramSet(var user, var credential) ->
                 accessControl = accessControl.withScramCredentials(
                         changedCopy(accessControl.scramCredentials(), all -> all.put(user, credential)));
-            case ScramUnset(var user) ->
+            case ScramUnset(var user) -> {
                 accessControl = accessControl.withScramCredentials(
                         changedCopy(accessControl.scramCredentials(), all -> all.remove(user)));
+                owners.onScramUnset(user.name(), accessControl);
+            }
             case AclAdded(var id, var acl) -> mutableAcls().put(id, acl);
-            case AclRemoved(var id) -> mutableAcls().remove(id);
+            case AclRemoved(var id) -> {
+                var acl = mutableAcls().remove(id);
+                if (acl != null) owners.remove(OwnedObject.acl(acl));
+            }
             case DelegationTokenSet(var token) -> mutableTokens().put(token.id(), token);
             case DelegationTokenRemoved(var id) -> mutableTokens().remove(id);
             case ProducerIdsAllocated allocated -> {
@@ -240,7 +256,8 @@ final class ClusterImageBuilder {
                 before.configMaps().with(changedConfigs, Map::isEmpty),
                 buildAccessControl(),
                 remoteLogs.build(),
-                links.build());
+                links.build(),
+                owners.build());
     }
 
     @SuppressWarnings("ReferenceEquality") // images share the views and the provenance until they change
@@ -313,9 +330,11 @@ final class ClusterImageBuilder {
         provenance = provenance.without(id);
         remoteLogs.removeTopic(id);
         links.removeTopic(id);
+        owners.remove(OwnedObject.topic(name));
         for (var view : views.ofSource(id)) {
             provenance = provenance.without(view.id());
             remoteLogs.removeTopic(view.id());
+            owners.remove(OwnedObject.topic(view.name()));
         }
         views = views.withoutSource(id);
         removeConfigs(ConfigResource.topic(name));

@@ -94,6 +94,8 @@ final class ImageRecords {
         sorted(image.accessControl().delegationTokens())
                 .values()
                 .forEach(token -> records.add(new DelegationTokenSet(token)));
+        sorted(image.owners())
+                .forEach((object, ownership) -> records.add(new MetadataRecord.OwnerSet(object, ownership)));
         return List.copyOf(records);
     }
 

@@ -3,6 +3,8 @@ package io.millrace.metadata.image;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Client;
+import io.millrace.model.owner.OwnedObject;
+import io.millrace.model.owner.Ownership;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +123,11 @@ public sealed interface MetadataRecord {
     record AclAdded(Uuid id, Acl acl) implements MetadataRecord {}
 
     record AclRemoved(Uuid id) implements MetadataRecord {}
+
+    /// A cluster file has declared an object. Needs [ClusterLevel#UNDO].
+    ///
+    /// @param ownership null if the object has no owner any more
+    record OwnerSet(OwnedObject object, @Nullable Ownership ownership) implements MetadataRecord {}
 
     /// A delegation token was created or renewed, or is to expire at another time.
     record DelegationTokenSet(DelegationToken token) implements MetadataRecord {}

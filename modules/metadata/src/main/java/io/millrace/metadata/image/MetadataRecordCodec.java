@@ -50,7 +50,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 42;
+    private static final int LAST_TYPE = 43;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -315,6 +315,11 @@ public final class MetadataRecordCodec {
                 out.flag(isAwaited);
                 yield 34;
             }
+            case MetadataRecord.OwnerSet(var object, var ownership) -> {
+                OwnerCodec.write(object, out);
+                out.optional(ownership, value -> OwnerCodec.write(value, out));
+                yield 43;
+            }
             case LinkRecord link -> LinkRecordCodec.writeBody(link, out);
         };
     }
@@ -394,6 +399,7 @@ public final class MetadataRecordCodec {
             case 35, 36, 37, 38, 39, 40 -> LinkRecordCodec.readBody(type, in);
             case 41 -> new EpochsSkipped(in.number(), in.number());
             case 42 -> new Forked(Fork.read(in));
+            case 43 -> new MetadataRecord.OwnerSet(OwnerCodec.object(in), in.optional(() -> OwnerCodec.ownership(in)));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

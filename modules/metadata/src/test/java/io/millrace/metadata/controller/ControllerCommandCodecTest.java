@@ -117,6 +117,9 @@ import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.owner.OwnedObject;
+import io.millrace.model.owner.OwnerChange;
+import io.millrace.model.owner.Ownership;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -236,6 +239,9 @@ class ControllerCommandCodecTest {
             new RenewDelegationToken(ID, "User:ada", Long.MAX_VALUE),
             new ExpireDelegationToken(ID, "User:ada", -1),
             new DeleteExpiredTokens(),
+            new ConfigCommand.SetOwners(List.of(
+                    new OwnerChange(OwnedObject.topic("a"), "", new Ownership("o", "f", List.of("s"))),
+                    new OwnerChange(OwnedObject.subject("b"), "o", null))),
             new AddDeadLetterSources("dlq.a", List.of(), null),
             new AddDeadLetterSources(
                     "dlq.a",

@@ -42,6 +42,8 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.owner.OwnedObject;
+import io.millrace.model.owner.Ownership;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -188,6 +190,9 @@ class MetadataRecordCodecTest {
             Map.entry(
                     new MetadataRecord.Forked(new Fork(1, 2, 3, 4, Fork.Cause.RESTORE, new Fork.Skip(6, 7, 8, 9))),
                     "2a010902040608050c0e1012"),
+            Map.entry(
+                    new MetadataRecord.OwnerSet(OwnedObject.queue("q"), new Ownership("o", "f", List.of("s"))),
+                    "2b010b" + "010171" + "01016f0166010173"),
             Map.entry(new MetadataRecord.BackupAwaited(ID, true), "2201110102030405060708111213141516171801"),
             Map.entry(
                     new DeadLetterSourcesSet(

@@ -1,6 +1,7 @@
 package io.millrace.http.rest.topic;
 
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
@@ -10,6 +11,7 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
+import io.millrace.model.owner.OwnedObject;
 import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.util.List;
@@ -57,8 +59,10 @@ public final class TopicRoutes {
         var earliest = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.EARLIEST);
         var latest = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.LATEST);
         var settings = Setting.ofTopic(kafka, topic.name());
+        var owner = Owners.of(kafka, OwnedObject.topic(topic.name()));
         return RestResponse.json(200, out -> {
             writeSummary(topic, out.startObject());
+            owner.ifPresent(name -> out.field("owner", name));
             out.optionalField("size_bytes", sizes.ofTopic(topic.name())).startArray("partitions");
             for (var partition : topic.partitions()) {
                 int index = partition.partitionIndex();

@@ -1,0 +1,70 @@
+package io.millrace.client.config;
+
+import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Step;
+import io.millrace.metadata.image.OwnerCodec;
+import io.millrace.model.owner.OwnedObject;
+import io.millrace.model.owner.OwnerChange;
+import io.millrace.model.owner.Ownership;
+import io.millrace.wire.PrivateTag;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Gatherers;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and changes which cluster files own which objects.
+public final class Owners {
+
+    private Owners() {}
+
+    /// The owners of the objects that the user may describe; empty if the feature level allows no owners.
+    public static Optional<SortedMap<OwnedObject, Ownership>> read(RequestSender kafka)
+            throws IOException, InterruptedException {
+        return ask(kafka, null);
+    }
+
+    /// The name of an object's owner.
+    public static Optional<String> of(RequestSender kafka, OwnedObject object)
+            throws IOException, InterruptedException {
+        return ask(kafka, object).map(owners -> owners.get(object)).map(Ownership::owner);
+    }
+
+    private static Optional<SortedMap<OwnedObject, Ownership>> ask(RequestSender kafka, @Nullable OwnedObject object)
+            throws IOException, InterruptedException {
+        var request = PrivateTag.OWNERS.add(OwnerCodec.encodeQuery(object), new DescribeConfigsRequestData());
+        return PrivateTag.OWNERS.find(kafka.send(Call.of(request))).map(OwnerCodec::decodeOwners);
+    }
+
+    /// Changes owners. The objects must exist when the step runs.
+    ///
+    /// @param description empty if the changes are a part of other steps
+    public record Change(String description, List<OwnerChange> changes) implements Step {
+
+        @Override
+        public void validate(RequestSender kafka) throws IOException, InterruptedException {
+            send(kafka, true);
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            send(kafka, false);
+        }
+
+        private void send(RequestSender kafka, boolean validateOnly) throws IOException, InterruptedException {
+            for (var batch : changes.stream()
+                    .gather(Gatherers.windowFixed(OwnerChange.MAX_PER_REQUEST))
+                    .toList()) {
+                var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
+                PrivateTag.OWNERS.add(OwnerCodec.encodeChanges(batch), request);
+                for (var result : kafka.send(Call.of(request)).responses())
+                    ClientException.check(result.errorCode(), result.errorMessage(), "the owners");
+            }
+        }
+    }
+}
