@@ -173,7 +173,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     }
 
     private static long limit(String time) {
-        return time.equals(FOREVER) ? QueueSettings.UNLIMITED : millis(time);
+        return time.equalsIgnoreCase(FOREVER) ? QueueSettings.UNLIMITED : millis(time);
     }
 
     /// The exact time, such as `1h30m`.

@@ -104,8 +104,9 @@ final class CopyOptions {
 
     static final class RateConverter extends OptionConverter<Long> {
         RateConverter() {
-            super(text ->
-                    text.equals("unlimited") ? LinkSpec.UNLIMITED : ByteSizeFormat.parse(text.replaceFirst("/s$", "")));
+            super(text -> text.equalsIgnoreCase("unlimited")
+                    ? LinkSpec.UNLIMITED
+                    : ByteSizeFormat.parse(text.replaceFirst("/s$", "")));
         }
     }
 }

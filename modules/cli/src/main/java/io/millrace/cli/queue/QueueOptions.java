@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.OptionConverter;
 import io.millrace.client.queue.QueueSettings;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -72,6 +73,7 @@ final class QueueOptions {
     private @Nullable Long deadRetentionMs;
 
     QueueSettings settings() throws CommandException {
+        if (order != null) order = order.toLowerCase(Locale.ROOT);
         if (order != null && !order.equals("key") && !order.equals("none"))
             throw CommandException.usage("--order must be key or none");
         var maxRetries = retries == null ? null : Long.valueOf(retries);
@@ -89,7 +91,7 @@ final class QueueOptions {
     /// Converts a duration or `forever`.
     static final class Limit extends OptionConverter<Long> {
         Limit() {
-            super(text -> text.equals("forever")
+            super(text -> text.equalsIgnoreCase("forever")
                     ? QueueSettings.UNLIMITED
                     : DurationFormat.parse(text).toMillis());
         }

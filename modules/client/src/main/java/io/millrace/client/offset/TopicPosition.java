@@ -46,8 +46,8 @@ public sealed interface TopicPosition {
     ///
     /// @param nowMs the current time, from which durations such as `-1h` are subtracted
     static Optional<TopicPosition> parse(String text, long nowMs) {
-        if (text.equals("earliest")) return Optional.of(new Earliest());
-        if (text.equals("latest") || text.equals("end-0")) return Optional.of(new Latest());
+        if (text.equalsIgnoreCase("earliest")) return Optional.of(new Earliest());
+        if (text.equalsIgnoreCase("latest") || text.equals("end-0")) return Optional.of(new Latest());
         return numberAfter("", text)
                 .or(() -> numberAfter("offset:", text))
                 .<TopicPosition>map(At::new)

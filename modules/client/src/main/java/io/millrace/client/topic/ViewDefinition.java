@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.config.ViewSettings;
+import io.millrace.model.filter.HeaderFilter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// @param source the topic that has the records
 /// @param filter which of them the view shows
 public record ViewDefinition(String source, String filter) {
+
+    public ViewDefinition {
+        filter = HeaderFilter.withPlainSpaces(filter);
+    }
 
     /// All views, by name. Views whose settings the user may not see are left out.
     public static SortedMap<String, ViewDefinition> all(RequestSender kafka) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.millrace.model.filter;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// A condition on the headers of records, as in `tag = 'payment' AND region IN ('EU', 'US')`. Immutable.
 ///
@@ -21,6 +22,9 @@ public final class HeaderFilter {
 
     /// The longest text of a filter, in characters.
     public static final int MAX_LENGTH = 4_000;
+
+    private static final Pattern QUOTED_OR_SPACE =
+            Pattern.compile("('[^']*'|\"[^\"]*\")|[\\x85\\xA0\\u2007\\u200B\\u202F\\u2060\\uFEFF]");
 
     private final String text;
     private final Condition condition;
@@ -48,7 +52,13 @@ public final class HeaderFilter {
     }
 
     public static Result parse(String text) {
-        return FilterParser.parse(text);
+        return FilterParser.parse(withPlainSpaces(text));
+    }
+
+    /// Replaces no-break and zero-width spaces outside of quotes. They come with text that is copied from a web page,
+    /// and older releases cannot parse them.
+    public static String withPlainSpaces(String text) {
+        return QUOTED_OR_SPACE.matcher(text).replaceAll(found -> found.group(1) == null ? " " : "$1");
     }
 
     /// The headers that the filter refers to, without values. To be filled from one record after the other.
@@ -72,7 +82,7 @@ public final class HeaderFilter {
         return hasWordPattern;
     }
 
-    /// As it was written.
+    /// As it was written, but [#withPlainSpaces].
     public String text() {
         return text;
     }

@@ -199,4 +199,12 @@ class HeaderFilterTest {
         assertFalse(filter("matches = 'x'").hasWordPattern());
         assertTrue(filter("NOT matches MATCHES 'x'").hasWordPattern());
     }
+
+    @Test
+    void unusualSpacesAreStoredAsPlainSpacesOutsideOfQuotes() {
+        assertEquals(
+                " a = 'it''s\u00A0$1' OR \"'\u00A0\" = 1",
+                filter("\uFEFFa\u00A0=\u202F'it''s\u00A0$1'\u2007OR \"'\u00A0\"\u200B= 1")
+                        .text());
+    }
 }
