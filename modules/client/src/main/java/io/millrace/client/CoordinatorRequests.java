@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -34,6 +35,7 @@ public final class CoordinatorRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(50);
     private static final int UNKNOWN = -1;
+    private static final int COMMIT_BY_TOPIC_ID = 10;
 
     private static final byte GROUP_KEY = 0;
     private static final byte TRANSACTION_KEY = 1;
@@ -190,20 +192,37 @@ public final class CoordinatorRequests {
     public Map<Integer, Errors> commit(
             RequestSender kafka, String topic, Map<Integer, Committed> offsets, String member, int epoch)
             throws IOException, InterruptedException {
-        var requested = new OffsetCommitRequestTopic().setName(topic);
+        return commit(kafka, new OffsetCommitRequestTopic().setName(topic), offsets, member, epoch);
+    }
+
+    /// The same for the topic with this id, and not for a later topic of its name.
+    public Map<Integer, Errors> commit(
+            RequestSender kafka, Uuid topicId, Map<Integer, Committed> offsets, String member, int epoch)
+            throws IOException, InterruptedException {
+        return commit(kafka, new OffsetCommitRequestTopic().setTopicId(topicId), offsets, member, epoch);
+    }
+
+    private Map<Integer, Errors> commit(
+            RequestSender kafka,
+            OffsetCommitRequestTopic requested,
+            Map<Integer, Committed> offsets,
+            String member,
+            int epoch)
+            throws IOException, InterruptedException {
         offsets.forEach((partition, offset) -> requested
                 .partitions()
                 .add(new OffsetCommitRequestPartition()
                         .setPartitionIndex(partition)
                         .setCommittedOffset(offset.offset())
                         .setCommittedMetadata(offset.metadata())));
+        var call = Call.of(new OffsetCommitRequestData()
+                .setGroupId(name)
+                .setMemberId(member)
+                .setGenerationIdOrMemberEpoch(epoch)
+                .setTopics(List.of(requested)));
         var response = send(
                 kafka,
-                Call.of(new OffsetCommitRequestData()
-                        .setGroupId(name)
-                        .setMemberId(member)
-                        .setGenerationIdOrMemberEpoch(epoch)
-                        .setTopics(List.of(requested))),
+                requested.topicId().equals(Uuid.ZERO_UUID) ? call : call.withVersion(COMMIT_BY_TOPIC_ID),
                 each -> resultsOf(each).values().stream()
                         .filter(code -> code != Errors.NONE)
                         .findFirst()

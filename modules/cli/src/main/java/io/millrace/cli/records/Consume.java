@@ -183,12 +183,15 @@ public final class Consume extends CliCommand {
         var stop = new StopRequest(consumer::wakeup);
         // Closed in reverse order: after an interrupt the process waits until the consumer has left its group.
         try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
+                var admin = follow || group != null ? connectionOptions.admin(context()) : null;
                 consumer;
                 var decoder = createDecoder(printer.format())) {
             var loop = new ConsumeLoop(consumer, printer, max, stop, ConsumeLoop.REFETCH_TIME);
             if (decoder != null) loop.decodeWith(decoder);
             if (field != null) loop.select(FieldFilter.parse(field).orElseThrow());
-            return consumeTopic(consumer, stop, loop, begin, end);
+            var chosen = selectedPartitions(consumer);
+            if (admin != null) loop.restartWhen(new TopicIdentity(ClusterAdmin.kafka(admin), topic)::hasChanged);
+            return consumeTopic(consumer, chosen, stop, loop, begin, end);
         } catch (InconsistentGroupProtocolException | GroupIdNotFoundException e) {
             throw explainGroupType(e);
         } catch (WakeupException e) {
@@ -262,12 +265,12 @@ public final class Consume extends CliCommand {
 
     private int consumeTopic(
             Consumer<byte[], byte[]> consumer,
+            Set<TopicPartition> chosen,
             StopRequest stop,
             ConsumeLoop loop,
             TopicPosition begin,
             TopicPosition end)
             throws Exception {
-        var chosen = selectedPartitions(consumer);
         if (group != null) {
             loop.consumeInGroup(topic, !follow, connectionOptions.timeout());
             if (!stop.isRequested() && loop.hasNoPartitions())

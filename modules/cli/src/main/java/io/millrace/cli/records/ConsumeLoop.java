@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsumeLoop {
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(250);
-    private static final long COMMIT_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
+    private static final long CHECK_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
 
     /// For how long a corrupt record is fetched again, and how often.
     static final Duration REFETCH_TIME = Duration.ofSeconds(5);
@@ -58,8 +59,13 @@ final class ConsumeLoop {
 
     private final Map<TopicPartition, OffsetAndMetadata> committable = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
+    private BooleanSupplier hasTopicChanged = () -> false;
+
+    /// Whether the positions are those of a deleted topic.
+    private boolean arePositionsStale;
+
     private long printed;
-    private long lastCommitNs = System.nanoTime();
+    private long lastCheckNs = System.nanoTime();
 
     /// The last corrupt record, and when it was first received.
     private @Nullable DamagedRecordException lastDamage;
@@ -85,6 +91,11 @@ final class ConsumeLoop {
         decoder = decoding;
     }
 
+    /// Drops all positions when the topic was created again. That is asked before each commit, and every second.
+    void restartWhen(BooleanSupplier isRecreated) {
+        hasTopicChanged = isRecreated;
+    }
+
     /// Prints only the records whose decoded value matches.
     void select(FieldFilter field) {
         filter = field;
@@ -102,6 +113,8 @@ final class ConsumeLoop {
         while (shouldContinue() && !(bounded && areAllAtEnd(begin.keySet()))) {
             poll();
             if (bounded) pauseAtEnd();
+            else if (System.nanoTime() - lastCheckNs > CHECK_INTERVAL_NS && checkTopic())
+                consumer.seekToBeginning(begin.keySet());
         }
     }
 
@@ -116,6 +129,13 @@ final class ConsumeLoop {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         try {
             while (shouldContinue()) {
+                if (arePositionsStale) {
+                    consumer.unsubscribe();
+                    arePositionsStale = false;
+                    if (bounded) membership.hasJoined = false;
+                    deadlineNs = System.nanoTime() + timeout.toNanos();
+                    consumer.subscribe(List.of(topic), membership);
+                }
                 poll();
                 updateCommittable();
                 if (!membership.hasJoined) {
@@ -128,7 +148,7 @@ final class ConsumeLoop {
                     pauseAtEnd();
                     if (areAllAtEnd(consumer.assignment())) break;
                 }
-                if (System.nanoTime() - lastCommitNs > COMMIT_INTERVAL_NS) commit();
+                if (System.nanoTime() - lastCheckNs > CHECK_INTERVAL_NS) commit();
             }
         } finally {
             // Also if the output cannot be written any more: commits what was printed, not the rest.
@@ -222,8 +242,14 @@ final class ConsumeLoop {
         return consumer.position(partition) >= endOffsets.getOrDefault(partition, Long.MAX_VALUE);
     }
 
+    private boolean checkTopic() {
+        lastCheckNs = System.nanoTime();
+        return hasTopicChanged.getAsBoolean();
+    }
+
     private void commit() {
-        lastCommitNs = System.nanoTime();
+        arePositionsStale |= checkTopic();
+        if (arePositionsStale) return;
         var changed = new HashMap<>(committable);
         changed.entrySet().removeAll(committed.entrySet());
         if (changed.isEmpty()) return;

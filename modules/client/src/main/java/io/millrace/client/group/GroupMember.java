@@ -12,6 +12,7 @@ import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicReader;
 import io.millrace.client.read.Wakeup;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,16 +123,26 @@ public final class GroupMember {
 
     private synchronized List<StoredMessage> read(int max, Wakeup wakeup) throws IOException, InterruptedException {
         if (latestPoll != wakeup) return List.of();
+        if (hasPositionsInAnotherTopic()) resetMembership();
         var _ = reconcile();
         for (int i = 0; i < MAX_ATTEMPTS && (!membership.hasJoined() || membership.mustReport()); i++) {
             heartbeat();
             var _ = reconcile();
         }
         var messages = reader.read(kafka, max);
+        if (hasPositionsInAnotherTopic()) {
+            resetMembership();
+            return List.of();
+        }
         var positions = reader.positions();
         for (var message : messages)
             unconfirmed.put(message.partition(), positions.getOrDefault(message.partition(), 0L));
         return messages;
+    }
+
+    /// Fetches name the topic, so they would use the positions of a deleted topic in its successor.
+    private boolean hasPositionsInAnotherTopic() {
+        return !reader.positions().isEmpty() && PartitionLeaders.isReplaced(kafka, topic, membership.topicId());
     }
 
     /// Reads the partitions that the coordinator wants, from their committed offsets. Returns whether they are
@@ -206,7 +217,7 @@ public final class GroupMember {
             switch (code) {
                 case NONE -> unconfirmed.clear();
                 case STALE_MEMBER_EPOCH -> heartbeat();
-                case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_ID_NOT_FOUND -> resetMembership();
+                case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_ID -> resetMembership();
                 default -> throw coordinator.refusal(code, Optional.empty());
             }
         }
@@ -215,7 +226,10 @@ public final class GroupMember {
     private Errors commit() throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Committed>();
         unconfirmed.forEach((partition, offset) -> offsets.put(partition, new Committed(offset, "")));
-        return coordinator.commit(kafka, topic, offsets, key.memberId(), membership.epoch()).values().stream()
+        return coordinator
+                .commit(kafka, membership.topicId(), offsets, key.memberId(), membership.epoch())
+                .values()
+                .stream()
                 .filter(code -> code != Errors.NONE)
                 .findFirst()
                 .orElse(Errors.NONE);
@@ -228,9 +242,11 @@ public final class GroupMember {
 
     /// The client did not get the messages from these offsets on: it or another member gets them again.
     public synchronized void onLost(Map<Integer, Long> firstOffsets) {
+        var positions = reader.positions();
         firstOffsets.forEach((partition, offset) -> {
             unconfirmed.remove(partition);
-            if (membership.owns(partition)) reader.seek(partition, offset);
+            // never forwards: the offset may be from a topic that was deleted meanwhile
+            if (offset < positions.getOrDefault(partition, 0L)) reader.seek(partition, offset);
         });
     }
 

@@ -96,6 +96,11 @@ final class Membership {
         return epoch != JOINING;
     }
 
+    /// The id of the topic whose partitions the member reads.
+    Uuid topicId() {
+        return topicId;
+    }
+
     int epoch() {
         return epoch;
     }

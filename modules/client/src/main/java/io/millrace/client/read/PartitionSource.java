@@ -2,11 +2,14 @@ package io.millrace.client.read;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.metadata.image.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Reads partitions from given offsets, without a consumer group.
@@ -18,6 +21,7 @@ public final class PartitionSource implements MessageSource {
 
     private final KafkaSession kafka;
     private final String topic;
+    private final Uuid topicId;
     private final NewRecords newRecords;
     private final TopicReader reader;
     private final Wakeup wakeup = new Wakeup();
@@ -26,6 +30,7 @@ public final class PartitionSource implements MessageSource {
     public PartitionSource(KafkaSession kafka, String topic, Map<Integer, Long> positions, NewRecords newRecords) {
         this.kafka = kafka;
         this.topic = topic;
+        this.topicId = kafka.image().readableTopic(topic).map(Topic::id).orElse(Uuid.ZERO_UUID);
         this.newRecords = newRecords;
         this.reader = new TopicReader(topic, false);
         positions.forEach(reader::seek);
@@ -38,6 +43,11 @@ public final class PartitionSource implements MessageSource {
         long electionEndNs = startNs + MAX_ELECTION.toNanos();
         while (true) {
             var messages = reader.read(kafka, max);
+            if (PartitionLeaders.isReplaced(kafka, topic, topicId))
+                throw ClientException.refused(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                        Optional.of("it was deleted and created again, so its offsets have another meaning"),
+                        "topic " + topic);
             if (!messages.isEmpty()) return messages;
             boolean isComplete = reader.missing() == Errors.NONE;
             long nowNs = System.nanoTime();

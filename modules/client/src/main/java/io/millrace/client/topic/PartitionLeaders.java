@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Which nodes to ask for the partitions of a topic.
@@ -57,6 +58,14 @@ public final class PartitionLeaders {
         return image.isPresent()
                 ? image.get().readableTopic(topic).isPresent()
                 : !TopicMetadata.require(kafka, topic).partitions().isEmpty();
+    }
+
+    /// Whether the name belongs to a topic with another id now.
+    public static boolean isReplaced(KafkaSession kafka, String topic, Uuid id) {
+        return kafka.image()
+                .readableTopic(topic)
+                .filter(found -> !found.id().equals(id))
+                .isPresent();
     }
 
     /// The topic.

@@ -166,7 +166,7 @@ public final class GroupOffsetRoutes {
                     "group in use",
                     "partition %d of %s belongs to a member that does not use HTTP"
                             .formatted(partition.partition(), topic),
-                    "commit there, or stop the members of the group first");
+                    "commit there, or stop the members of the group first; if the topic was created again, read first");
         return code == Errors.UNKNOWN_TOPIC_OR_PARTITION || code == Errors.TOPIC_AUTHORIZATION_FAILED
                 ? Problem.of(code, Optional.empty(), "partition %d of %s".formatted(partition.partition(), topic))
                 : Problem.of(coordinator.refusal(code, Optional.empty()).failure());

@@ -13,6 +13,10 @@ import io.millrace.client.read.PartitionSource;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicInMemory;
 import io.millrace.client.read.TopicReader;
+import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
+import io.millrace.metadata.image.MetadataRecord.TopicCreated;
+import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.image.PartitionState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +58,20 @@ final class EventStreamTest {
     void aRequestWaitsForTheNextLeader() throws Exception {
         var topic = new TopicInMemory().with("a").withLostResponses(2);
         assertEquals(1, source(topic).poll(10, Duration.ZERO).size());
+    }
+
+    @Test
+    void aStreamDoesNotGoOnInANewTopicOfTheSameName() {
+        var topic = new TopicInMemory().with("a");
+        var source = source(topic);
+        var id = new Uuid(2, 2);
+        topic.change(
+                new TopicDeleted(
+                        topic.image().topic(TopicInMemory.NAME).orElseThrow().id()),
+                new TopicCreated(id, TopicInMemory.NAME),
+                new PartitionCreated(id, 0, PartitionState.ofReplicas(List.of(0))));
+
+        assertThrows(ClientException.class, () -> source.poll(10, Duration.ZERO));
     }
 
     /// Otherwise a stream would go on behind the messages of the first partition.

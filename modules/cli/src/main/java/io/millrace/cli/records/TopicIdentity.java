@@ -1,0 +1,54 @@
+package io.millrace.cli.records;
+
+import io.millrace.client.Call;
+import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
+import io.millrace.client.UnansweredException;
+import java.util.List;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.requests.MetadataRequest;
+
+/// Notices that a topic was deleted and created again. Kafka's consumer would keep its positions.
+final class TopicIdentity {
+
+    private final RequestSender kafka;
+    private final String topic;
+
+    /// Zero until the cluster has told it.
+    private Uuid id;
+
+    TopicIdentity(RequestSender kafka, String topic) {
+        this.kafka = kafka;
+        this.topic = topic;
+        this.id = ask();
+    }
+
+    /// Whether the topic is known to have another id than at the last call.
+    boolean hasChanged() {
+        var current = ask();
+        if (current.equals(Uuid.ZERO_UUID)) return false;
+        boolean hasChanged = !id.equals(Uuid.ZERO_UUID) && !id.equals(current);
+        id = current;
+        return hasChanged;
+    }
+
+    private Uuid ask() {
+        var request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(MetadataRequest.convertToMetadataRequestTopic(List.of(topic)));
+        try {
+            return kafka.sendOnce(Call.of(request), NodeRequests.TIMEOUT)
+                    .topics()
+                    .iterator()
+                    .next()
+                    .topicId();
+        } catch (UnansweredException | KafkaException _) {
+            return Uuid.ZERO_UUID; // the consumer reports what lasts
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+}
