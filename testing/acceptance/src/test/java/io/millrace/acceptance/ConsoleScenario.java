@@ -324,7 +324,7 @@ class ConsoleScenario {
         browser.run(choose, "shift");
         browser.awaitText(".preview", "100 messages would be read again");
         browser.run(choose, "last");
-        browser.awaitText(".preview", "50 messages would be skipped");
+        browser.awaitText(".preview", "50 unread records in " + topic + " will be skipped");
         browser.clickText("Cancel");
     }
 

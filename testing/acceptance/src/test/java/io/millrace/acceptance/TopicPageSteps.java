@@ -49,6 +49,14 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.awaitText(".summary", "8 messages · 2 delayed");
         browser.awaitText("td[data-name=Messages]", "8");
         assertEquals(List.of("8 records"), Millrace.run(broker.bootstrap(), "topic", "count", topic));
+
+        open("#/topics/" + topic + "/settings");
+        browser.click("button[aria-label='Change retention.ms']");
+        browser.run("document.querySelector('dialog input[name=value]').value = '30'");
+        browser.click("dialog button.primary");
+        browser.awaitText("dialog .problem", "records will be deleted: older than 30ms");
+        browser.clickText("Change anyway");
+        browser.awaitText("#notes", "Changed retention.ms");
     }
 
     void aConsumerOfATopicIsFoundAndDeleted() {
@@ -77,6 +85,7 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.clickText(topic + ".billing");
         browser.awaitText(".summary", "2 messages behind");
         browser.clickText("Delete the group");
+        browser.awaitText(".costs", "2 unread records");
         browser.clickText("Delete");
         browser.awaitText("#notes", "Deleted");
         api.expect(404, "DELETE", "consumer-groups/" + topic + ".billing", "");

@@ -1,6 +1,9 @@
 package io.millrace.cli.command;
 
 import io.millrace.client.RequestSender;
+import io.millrace.client.cost.CostSurvey;
+import io.millrace.client.plan.Costs;
+import io.millrace.client.plan.Plan;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +43,18 @@ public abstract class AdminCommand extends CliCommand {
     /// Kafka's Admin client, during [#execute]. Only for what the module `client` cannot do.
     public final Admin admin() {
         return Objects.requireNonNull(openAdmin);
+    }
+
+    /// Counts what a plan costs, and prints that on standard error. A harmless change in a script stays silent.
+    public final Costs noteCosts(Plan plan) throws Exception {
+        return noteCosts(plan, false);
+    }
+
+    final Costs noteCosts(Plan plan, boolean isDryRun) throws Exception {
+        var costs = CostSurvey.of(kafka(), plan);
+        if (isDryRun || context().canPrompt() || !costs.areHarmless())
+            costs.lines().forEach(this::note);
+        return costs;
     }
 
     /// Validates the options before a connection is made.

@@ -1,6 +1,6 @@
 package io.millrace.cli.command;
 
-import java.util.List;
+import io.millrace.model.ByteSizeText;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -8,21 +8,13 @@ import java.util.regex.Pattern;
 /// output shows. Only `plan` has decimal units.
 public final class ByteSizeFormat {
 
-    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB");
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?) ?(?:([KMGTP])I?)?B?");
 
     private ByteSizeFormat() {}
 
     /// For people: `0 B`, `1.5 KiB`, `3.2 GiB`.
     public static String format(long bytes) {
-        if (bytes < 1024) return bytes + " B";
-        double size = bytes;
-        int unit = -1;
-        while (size >= 1024 && unit < UNITS.size() - 1) {
-            size /= 1024;
-            unit++;
-        }
-        return String.format(Locale.ROOT, "%.1f %s", size, UNITS.get(unit));
+        return ByteSizeText.format(bytes);
     }
 
     /// Parses `50GB`, `1.5 GiB`, `500m` or a number of bytes.

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.plan.Costs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,6 +26,11 @@ public final class Confirmation {
         if (!yes && !planned.equals(current.call()))
             throw CommandException.failed(
                     "the cluster has changed since the question; nothing was changed", "repeat the command");
+    }
+
+    /// For an operation that is harmless as a rule: only a terminal asks, and only before a loss.
+    public void askBeforeLoss(CommandContext context, Costs costs) throws CommandException, IOException {
+        if (costs.hasLoss() && context.canPrompt()) require(context, "Accept this loss?");
     }
 
     /// Returns if the user confirms, by `--yes` or at the prompt; throws otherwise.

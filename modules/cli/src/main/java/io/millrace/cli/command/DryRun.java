@@ -1,10 +1,11 @@
 package io.millrace.cli.command;
 
 import io.millrace.client.FieldNames;
+import io.millrace.client.plan.Costs;
 import io.millrace.client.plan.Plan;
 import picocli.CommandLine.Option;
 
-/// The option `--dry-run` of a command that runs a [Plan].
+/// The option `--dry-run` of a command that runs a [Plan]. With or without it, the command prints the plan's costs.
 public final class DryRun {
 
     @Option(names = "--dry-run", description = "Check and print the steps, and change nothing.")
@@ -21,6 +22,13 @@ public final class DryRun {
         return true;
     }
 
+    /// The same for a plan that may lose something.
+    public boolean run(AdminCommand command, Plan plan, Confirmation confirmation) throws Exception {
+        if (!check(command, plan, confirmation)) return false;
+        plan.runChecked(command.kafka());
+        return true;
+    }
+
     /// The same for a plan that cannot be undone. The user is asked only if the plan passes its check.
     public boolean run(AdminCommand command, Plan plan, Confirmation confirmation, String question) throws Exception {
         if (!check(command, plan)) return false;
@@ -31,12 +39,25 @@ public final class DryRun {
 
     /// Checks the plan, and returns whether to run it; in a dry run prints it.
     public boolean check(AdminCommand command, Plan plan) throws Exception {
+        show(command, plan);
+        return !isSet;
+    }
+
+    /// The same for a plan that may lose something: a terminal asks before a loss.
+    public boolean check(AdminCommand command, Plan plan, Confirmation confirmation) throws Exception {
+        var costs = show(command, plan);
+        if (!isSet) confirmation.askBeforeLoss(command.context(), costs);
+        return !isSet;
+    }
+
+    private Costs show(AdminCommand command, Plan plan) throws Exception {
         plan.check(command.kafka(), isSet);
+        var costs = command.noteCosts(plan, isSet);
         plan.warnings().forEach(warning -> command.noteWithCommand("warning: " + warning));
-        if (!isSet) return true;
-        if (command.json) command.print(plan.toJson(FieldNames.CAMEL_CASE));
+        if (!isSet) return costs;
+        if (command.json) command.print(plan.toJson(FieldNames.CAMEL_CASE, costs));
         else if (plan.steps().isEmpty()) command.out().println("nothing to change");
         else plan.descriptions().forEach(step -> command.out().println("would " + step));
-        return false;
+        return costs;
     }
 }

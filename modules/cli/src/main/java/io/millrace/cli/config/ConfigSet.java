@@ -1,6 +1,7 @@
 package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
@@ -37,10 +38,13 @@ final class ConfigSet extends AdminCommand {
     @Mixin
     private final DryRun dryRun = new DryRun();
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     @Override
     public int execute() throws Exception {
         var resource = target.resolve(admin());
-        if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), settings))))
+        if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), settings)), confirmation))
             return ExitCode.OK;
         if (json) {
             print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", settings));

@@ -1,6 +1,7 @@
 package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
@@ -34,11 +35,14 @@ final class ConfigUnset extends AdminCommand {
     @Mixin
     private final DryRun dryRun = new DryRun();
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     @Override
     public int execute() throws Exception {
         var resource = target.resolve(admin());
         ConfigTarget.requireKnown(kafka(), resource, keys);
-        if (!dryRun.run(this, Plan.of(ChangeSettings.reset(resource.type(), resource.name(), keys))))
+        if (!dryRun.run(this, Plan.of(ChangeSettings.reset(resource.type(), resource.name(), keys)), confirmation))
             return ExitCode.OK;
         if (json) {
             print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "unset", keys));

@@ -52,6 +52,7 @@ final class DlqPurge extends DlqCommand {
         if (isDryRun)
             purge.plan().preview(kafka()).warnings().forEach(warning -> noteWithCommand("warning: " + warning));
         else purge.plan().check(kafka());
+        noteCosts(purge.plan());
         long count = purge.count();
         if (count > 0 && !isDryRun) {
             var question = "Delete %s of %s? They are lost permanently."

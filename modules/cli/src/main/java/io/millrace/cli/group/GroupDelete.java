@@ -39,10 +39,12 @@ final class GroupDelete extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
+        var deletions = Plan.of(names.stream().map(DeleteGroup::new).toList());
         if (dryRun.isSet()) {
-            dryRun.check(this, Plan.of(names.stream().map(DeleteGroup::new).toList()));
+            dryRun.check(this, deletions);
             return ExitCode.OK;
         }
+        noteCosts(deletions);
         confirmation.require(
                 context(), "Delete group %s with its committed offsets?".formatted(String.join(", ", names)));
         // a missing permission refuses the whole command; a missing or busy group does not keep the other groups

@@ -1,6 +1,7 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
@@ -87,6 +88,9 @@ final class GroupResetOffsets extends SingleGroupCommand {
     @Mixin
     private final DryRun dryRun = new DryRun();
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     @Override
     public void validate() throws CommandException {
         int targets = (to == null ? 0 : 1) + (shift == null ? 0 : 1) + (file == null ? 0 : 1) + (undo ? 1 : 0);
@@ -116,7 +120,8 @@ final class GroupResetOffsets extends SingleGroupCommand {
                     shift == null ? "name a position, such as: --to earliest" : "use --to instead of --shift");
         }
         var plan = offsets.plan(moves);
-        if ((execute || dryRun.isSet()) && !dryRun.check(this, plan)) return;
+        if (!execute && !dryRun.isSet()) noteCosts(plan);
+        else if (!dryRun.check(this, plan, confirmation)) return;
         var backup = execute ? OffsetBackups.saveThenRun(admin(), this, offsets, moves, plan) : null;
         printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup);
     }

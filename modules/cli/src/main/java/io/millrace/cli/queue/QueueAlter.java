@@ -1,6 +1,7 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.RequestSender;
@@ -26,6 +27,9 @@ final class QueueAlter extends QueueCommand {
     private final DryRun dryRun = new DryRun();
 
     @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Mixin
     private final QueueOptions options = new QueueOptions();
 
     @Override
@@ -36,7 +40,7 @@ final class QueueAlter extends QueueCommand {
 
     @Override
     int execute(RequestSender kafka) throws Exception {
-        if (!dryRun.run(this, QueueChanges.plan(kafka, name, options.settings()))) return ExitCode.OK;
+        if (!dryRun.run(this, QueueChanges.plan(kafka, name, options.settings()), confirmation)) return ExitCode.OK;
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {
             print(documents().description(queue));

@@ -1,6 +1,7 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
@@ -30,6 +31,9 @@ final class QueueCreate extends QueueCommand {
 
     @Mixin
     private final DryRun dryRun = new DryRun();
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Mixin
     private final QueueOptions options = new QueueOptions();
@@ -63,6 +67,9 @@ final class QueueCreate extends QueueCommand {
             dryRun.run(this, QueueCreation.plan(kafka, wanted));
             return ExitCode.OK;
         }
+        // only these options can take something from a topic that exists
+        if (wanted.replicas() != null || wanted.settings().ttlMs() != null)
+            confirmation.askBeforeLoss(context(), noteCosts(QueueCreation.plan(kafka, wanted)));
         var result = QueueCreation.create(kafka, wanted);
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {

@@ -67,8 +67,7 @@ final class QueueDelete extends QueueCommand {
     private String question(List<String> topics) {
         return topics.isEmpty()
                 ? "Delete queue %s? Its topics stay.".formatted(name)
-                : "Delete queue %s, and %s with all records and views? They are lost permanently."
-                        .formatted(name, String.join(" and ", topics));
+                : "Delete queue %s, and %s with all records and views?".formatted(name, String.join(" and ", topics));
     }
 
     private void printJson(boolean isDeleted, List<String> deletedTopics, List<String> keptTopics) {

@@ -2,8 +2,11 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.MissingRights;
+import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.PurgeDelayedRecords;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import org.apache.kafka.common.Uuid;
@@ -22,12 +25,17 @@ import picocli.CommandLine.Mixin;
         })
 final class DelayedPurge extends DelayedCommand {
     @Mixin
+    private final DryRun dryRun = new DryRun();
+
+    @Mixin
     private final Confirmation confirmation = new Confirmation();
 
     @Override
     void execute(DelayedRecordQueries queries, Uuid topicId) throws Exception {
+        var step = new PurgeDelayedRecords(name, topicId);
+        if (!dryRun.check(this, Plan.of(step))) return;
         confirmation.require(context(), "Delete all delayed records of %s? They are lost permanently.".formatted(name));
-        long purged = queries.purge(name, topicId);
+        long purged = step.purge(kafka());
         if (json) print(Json.object("name", name, "purged", purged));
         else out().println("purged %s of %s".formatted(CountFormat.format(purged, "delayed record"), name));
     }

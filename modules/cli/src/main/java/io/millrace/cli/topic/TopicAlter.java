@@ -2,6 +2,7 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
@@ -73,6 +74,9 @@ final class TopicAlter extends AdminCommand {
     @Mixin
     private final DryRun dryRun = new DryRun();
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     @Override
     public void validate() throws CommandException {
         if (partitions == null && replicas == null && settings.isEmpty() && unset.isEmpty()) {
@@ -98,7 +102,8 @@ final class TopicAlter extends AdminCommand {
         for (var setting : unset)
             if (config.put(setting, null) != null)
                 throw CommandException.failed(setting + " is both set and unset", null);
-        if (!dryRun.run(this, TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config))))
+        if (!dryRun.run(
+                this, TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config)), confirmation))
             return ExitCode.OK;
         if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of()));
         print(before, TopicQueries.replicationFactor(topic));

@@ -56,7 +56,7 @@ final class TopicDelete extends AdminCommand {
         }
         var views = ViewDefinition.all(kafka());
         var deletion = TopicDeletion.of(existing, views);
-        var question = question(topics, deletion.views().keySet(), views.keySet());
+        var question = question(topics, deletion.views().keySet());
         if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
         confirmation.require(context(), question, idsOf(existing), () -> idsOf(existing));
         deletion.plan().runChecked(kafka());
@@ -78,15 +78,14 @@ final class TopicDelete extends AdminCommand {
     }
 
     /// @param viewsOfThem other views, which are deleted with the topics
-    private static String question(List<TopicDescription> topics, Set<String> viewsOfThem, Set<String> views) {
+    private static String question(List<TopicDescription> topics, Set<String> viewsOfThem) {
         int partitions =
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
-        boolean haveRecords = topics.stream().anyMatch(topic -> !views.contains(topic.name()));
-        return "Delete %s (%s)%s?%s"
+
+        return "Delete %s (%s)%s?"
                 .formatted(
                         topics.stream().map(TopicDescription::name).collect(Collectors.joining(", ")),
                         CountFormat.format(partitions, "partition"),
-                        viewsOfThem.isEmpty() ? "" : " and the views " + String.join(", ", viewsOfThem),
-                        haveRecords ? " All records are lost permanently." : " No records are lost.");
+                        viewsOfThem.isEmpty() ? "" : " and the views " + String.join(", ", viewsOfThem));
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
-import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
@@ -77,18 +76,12 @@ final class TopicDeleteRecords extends AdminCommand {
         var lookup = new PartitionOffsets(kafka());
         var from = lookup.find(chosen, OffsetLookup.EARLIEST);
         var to = targetOffsets(chosen, lookup);
-        long count = to.entrySet().stream()
-                .mapToLong(end -> end.getValue() - from.getOrDefault(end.getKey(), 0L))
-                .sum();
+
         var offsets = new TreeMap<Integer, Long>();
         to.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
         var plan = Plan.of(new DeleteRecords(name, offsets));
         if (!dryRun.check(this, plan)) return ExitCode.OK;
-        if (count > 0) {
-            var question =
-                    "Delete %s of %s? They are lost permanently.".formatted(CountFormat.format(count, "record"), name);
-            confirmation.require(context(), question);
-        }
+        if (!to.equals(from)) confirmation.require(context(), "Delete these records of %s?".formatted(name));
         try {
             plan.runChecked(kafka());
         } catch (ClientException e) {

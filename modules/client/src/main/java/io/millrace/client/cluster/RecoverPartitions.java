@@ -4,6 +4,8 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Cost;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
@@ -34,6 +36,12 @@ public record RecoverPartitions(@Nullable List<TopicPartition> partitions) imple
     @Override
     public List<Permission> permissions() {
         return List.of(Permission.onCluster(Operation.ALTER));
+    }
+
+    @Override
+    public List<Effect> effects() {
+        var text = "an unknown number of records is given up: those that only stopped nodes have";
+        return List.of(new Effect.Known(new Cost(Cost.Kind.RECORDS, "partitions without a leader", text, null)));
     }
 
     @Override

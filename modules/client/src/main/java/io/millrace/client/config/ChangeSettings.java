@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Step;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.SettingRegistry;
@@ -63,6 +64,13 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
     }
 
     @Override
+    public List<Effect> effects() {
+        var shown = new LinkedHashMap<String, @Nullable String>(changes);
+        shown.keySet().removeIf(this::isSecret);
+        return List.of(new Effect.SettingsChanged(new ConfigResource(kind, name), shown));
+    }
+
+    @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
         change(kafka, false);
     }
@@ -97,7 +105,8 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
         });
     }
 
-    static String subject(ConfigResource.Type kind, String name) {
+    /// Such as `topic orders` or `all nodes`.
+    public static String subject(ConfigResource.Type kind, String name) {
         if (kind == ConfigResource.Type.BROKER) return name.isEmpty() ? "all nodes" : "node " + name;
         return kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + name;
     }

@@ -30,13 +30,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param value  null if it is secret
 /// @param source what it is set for, in the words of `millrace config list`
+/// @param synonyms the values from all sources, also those that are overridden
 public record Setting(
         String name,
         @Nullable String value,
         String source,
         String documentation,
         boolean isReadOnly,
-        boolean isSecret) {
+        boolean isSecret,
+        List<Synonym> synonyms) {
+
+    /// A value of the setting, or of a setting of the nodes that is its default.
+    ///
+    /// @param source the id of a [ConfigSource]
+    public record Synonym(String name, String value, byte source) {}
 
     /// The source of a topic's own settings.
     public static final String TOPIC = "topic";
@@ -154,8 +161,18 @@ public record Setting(
 
     private static Setting of(DescribeConfigsResourceResult entry) {
         var documentation = Objects.requireNonNullElse(entry.documentation(), "");
+        var synonyms = entry.synonyms().stream()
+                .filter(each -> each.value() != null)
+                .map(each -> new Synonym(each.name(), each.value(), each.source()))
+                .toList();
         return new Setting(
-                entry.name(), entry.value(), sourceOf(entry), documentation, entry.readOnly(), entry.isSensitive());
+                entry.name(),
+                entry.value(),
+                sourceOf(entry),
+                documentation,
+                entry.readOnly(),
+                entry.isSensitive(),
+                synonyms);
     }
 
     /// Topic settings that Kafka does not have are listed as read-only defaults, so that nobody copies them to Kafka;

@@ -1,22 +1,152 @@
 package io.millrace.client.cost;
 
+import static io.millrace.client.cost.LimitedSender.ifAnswered;
+
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Cost;
+import io.millrace.client.plan.Cost.Kind;
 import io.millrace.client.plan.Costs;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.config.TopicSettings;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
-/// Counts what a plan costs.
+/// Counts what a plan costs. It collects the effects of all steps first, so that one request serves many topics.
 public final class CostSurvey {
 
-    private CostSurvey() {}
+    /// What is not counted by then is unknown.
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    /// Counting delayed records takes a request for each topic. In a plan that deletes more topics, it leaves out
+    /// those with `delivery.delay=off`.
+    private static final int MAX_TOPICS_WITHOUT_DELAY = 20;
+
+    private final RequestSender kafka;
+    private final SurveyedTopics topics;
+    private final List<Cost> costs = new ArrayList<>();
+    private final Set<String> usedTopics = new TreeSet<>();
+    private final Set<String> deletedTopics = new TreeSet<>();
+    private final Set<String> purgedOfDelayed = new TreeSet<>();
+    private final Map<Cutoff, List<String>> cutoffs = new LinkedHashMap<>();
+    private final List<Effect.SettingsChanged> changes = new ArrayList<>();
+    private final List<Effect.OffsetsMoved> moves = new ArrayList<>();
+
+    /// By group.
+    private final Map<String, Predicate<TopicPartition>> deletedOffsets = new TreeMap<>();
+
+    private CostSurvey(RequestSender kafka) {
+        this.kafka = kafka;
+        this.topics = new SurveyedTopics(kafka);
+    }
 
     /// Never fails: what the cluster does not tell in time is unknown. Call it once for the whole plan.
     public static Costs of(RequestSender kafka, Plan plan) throws InterruptedException {
-        var costs = new ArrayList<Cost>();
-        for (var step : plan.steps())
-            for (var effect : step.effects()) if (effect instanceof Effect.Known(var cost)) costs.add(cost);
+        var survey = new CostSurvey(new LimitedSender(kafka, TIMEOUT));
+        for (var step : plan.steps()) step.effects().forEach(survey::collect);
+        return survey.count();
+    }
+
+    private void collect(Effect effect) {
+        switch (effect) {
+            case Effect.TopicDeleted(var topic) -> deletedTopics.add(topic);
+            case Effect.RecordsDeleted(var topic, var before) -> addCutoff(topic, new Cutoff.Before(before));
+            case Effect.DelayedRecordsDeleted(var topic) -> purgedOfDelayed.add(topic);
+            case Effect.SettingsChanged change -> changes.add(change);
+            case Effect.OffsetsMoved move -> moves.add(move);
+            case Effect.OffsetsDeleted(var group, var partitions) ->
+                deletedOffsets.merge(group, partitions::contains, Predicate::or);
+            case Effect.GroupDeleted(var group) ->
+                deletedOffsets.put(group, each -> !deletedTopics.contains(each.topic()));
+            case Effect.Known(var cost) -> costs.add(cost);
+        }
+    }
+
+    private void addCutoff(String topic, Cutoff cutoff) {
+        usedTopics.add(topic);
+        cutoffs.computeIfAbsent(cutoff, _ -> new ArrayList<>()).add(topic);
+    }
+
+    private Costs count() throws InterruptedException {
+        usedTopics.addAll(deletedTopics);
+        usedTopics.addAll(purgedOfDelayed);
+        usedTopics.addAll(changed(ConfigResource.Type.TOPIC));
+        topics.describe(
+                usedTopics,
+                changes.stream()
+                        .flatMap(change -> change.changes().keySet().stream())
+                        .toList());
+        // the settings of a deleted queue are of no interest
+        changes.removeIf(change -> change.resource().type() == ConfigResource.Type.GROUP
+                && deletedOffsets.containsKey(change.resource().name()));
+        new SettingCosts(kafka, topics, costs, this::addCutoff).addAll(changes);
+        for (var topic : deletedTopics) if (!topics.isView(topic)) addCutoff(topic, Cutoff.ALL);
+        countRecords();
+        countDelayedRecords();
+        costs.addAll(
+                ActiveClients.of(kafka, usedTopics, changed(ConfigResource.Type.GROUP), new Costs(costs).hasLoss()));
         return new Costs(costs);
+    }
+
+    private Set<String> changed(ConfigResource.Type type) {
+        return changes.stream()
+                .map(Effect.SettingsChanged::resource)
+                .filter(resource -> resource.type() == type)
+                .map(ConfigResource::name)
+                .collect(Collectors.toSet());
+    }
+
+    private void countRecords() throws InterruptedException {
+        var named = new TreeSet<>(deletedOffsets.keySet());
+        for (var move : moves) named.add(move.group());
+        var measured = new TreeSet<>(deletedTopics);
+        cutoffs.values().forEach(measured::addAll);
+        var groups = SurveyedGroups.read(kafka, named, !measured.isEmpty());
+        measured.addAll(groups.topicsOfAll(named));
+        topics.measure(measured);
+        // any of them may be a view of a topic that loses records
+        topics.describe(groups.topicsOfAll(groups.byName().keySet()), List.of());
+        groups.countJobs(kafka, topic -> measured.contains(topic) || measured.contains(topics.source(topic)));
+        var losses = new RecordLosses(topics, groups, costs);
+        for (var each : cutoffs.entrySet())
+            losses.addCutoff(each.getKey(), each.getValue(), System.currentTimeMillis());
+        for (var topic : deletedTopics) if (!deletedTopics.contains(topics.source(topic))) losses.addDeletedView(topic);
+        moves.forEach(losses::addMove);
+        deletedOffsets.forEach(losses::addDeletedOffsets);
+    }
+
+    private void countDelayedRecords() throws InterruptedException {
+        for (var topic : purgedOfDelayed) addDelayedRecords(topic, true);
+        for (var topic : deletedTopics) {
+            var delay = Setting.valueIn(topics.settings(topic), TopicSettings.DELIVERY_DELAY);
+            if (delay.equals("on") || (deletedTopics.size() <= MAX_TOPICS_WITHOUT_DELAY && !topics.isView(topic)))
+                addDelayedRecords(topic, delay.equals("on"));
+        }
+    }
+
+    /// @param areExpected whether a failure means that their number is unknown. Other clusters have no delays
+    private void addDelayedRecords(String topic, boolean areExpected) throws InterruptedException {
+        var waiting = ifAnswered(() -> DelayedRecordQueries.of(kafka).count(topic, Uuid.ZERO_UUID))
+                .map(counted -> new Tally(counted.records(), true))
+                .orElse(new Tally(0, !areExpected));
+        if (waiting.isZero()) return;
+        costs.add(new Cost(
+                Kind.DELAYED_RECORDS,
+                "topic " + topic,
+                waiting.describe("", "delayed record") + " will be deleted",
+                waiting.total()));
     }
 }

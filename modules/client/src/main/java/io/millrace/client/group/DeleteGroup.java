@@ -3,6 +3,7 @@ package io.millrace.client.group;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.plan.Step;
@@ -34,6 +35,11 @@ public record DeleteGroup(String group) implements Step {
             // if the group reads a topic that is hidden from the user, the coordinator decides
             if (!e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) throw e;
         }
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.GroupDeleted(group));
     }
 
     @Override

@@ -5,8 +5,10 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.List;
@@ -41,6 +43,11 @@ record DeleteOffsets(String group, boolean isShared, Map<String, Set<Integer>> p
                 throw new ClientException(new Failure.Refused(
                         Errors.GROUP_SUBSCRIBED_TO_TOPIC,
                         "members of group %s are subscribed to %s".formatted(group, topic)));
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.OffsetsDeleted(group, Set.copyOf(PartitionOffsets.flatten(partitions))));
     }
 
     @Override

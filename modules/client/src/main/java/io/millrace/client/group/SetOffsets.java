@@ -3,6 +3,7 @@ package io.millrace.client.group;
 import io.millrace.client.Call;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.PartitionOffsets;
@@ -56,6 +57,18 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
     public void validate(RequestSender kafka) throws IOException, InterruptedException {
         var description = GroupDescription.find(kafka, group);
         if (description.isPresent()) ChangeRules.requireNoMembers(group, description.get());
+    }
+
+    @Override
+    public List<Effect> effects() {
+        var unmoved = new OffsetAndMetadata(0);
+        return PartitionOffsets.byTopic(offsets.keySet()).keySet().stream()
+                .<Effect>map(topic -> new Effect.OffsetsMoved(
+                        group,
+                        topic,
+                        index -> offsets.getOrDefault(new TopicPartition(topic, index), unmoved)
+                                .offset()))
+                .toList();
     }
 
     @Override

@@ -24,7 +24,9 @@ public record Cost(
         FUTURE_RECORDS,
         OFFSETS,
         REPLICAS,
-        /// A setting gets another value.
+        /// A setting that says which records stay gets another value.
+        RETENTION,
+        /// Any other setting gets another value.
         CHANGE,
         /// A client uses the subject now.
         CLIENT
@@ -32,12 +34,12 @@ public record Cost(
 
     /// A loss whose size is unknown is a loss, too.
     public boolean isLoss() {
-        return kind != Kind.CHANGE && kind != Kind.CLIENT;
+        return kind != Kind.RETENTION && kind != Kind.CHANGE && kind != Kind.CLIENT;
     }
 
     /// Such as `loss: topic orders: 200 of 200 records are deleted`.
     public String line() {
-        var label = isLoss() ? "loss" : kind == Kind.CHANGE ? "setting" : "in use";
+        var label = isLoss() ? "loss" : kind == Kind.CLIENT ? "in use" : "setting";
         return "%s: %s: %s".formatted(label, subject, text);
     }
 

@@ -20,6 +20,11 @@ public record Costs(List<Cost> all) {
         return all.stream().anyMatch(Cost::isLoss);
     }
 
+    /// Whether nothing is lost, and topics keep records as before.
+    public boolean areHarmless() {
+        return !hasLoss() && all.stream().noneMatch(cost -> cost.kind() == Cost.Kind.RETENTION);
+    }
+
     /// A line for each cost, the losses first.
     public List<String> lines() {
         return all.stream().map(Cost::line).toList();

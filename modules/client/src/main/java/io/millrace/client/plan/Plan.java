@@ -80,9 +80,10 @@ public record Plan(List<Step> steps, List<String> warnings) {
     }
 
     /// The JSON of a dry run.
-    public Map<String, @Nullable Object> toJson(FieldNames names) {
+    public Map<String, @Nullable Object> toJson(FieldNames names, Costs costs) {
         return names.object()
                 .put("dry_run", true)
+                .put("costs", costs.toJson(names))
                 .put("steps", descriptions())
                 .put("warnings", warnings)
                 .values();

@@ -39,7 +39,8 @@ public record QueueCounts(
         return oldestMs == null ? null : Math.max(0, nowMs - oldestMs);
     }
 
-    static @Nullable Long unfinished(List<QueuePartition> partitions) {
+    /// The records that are due and not finished.
+    public static @Nullable Long unfinished(List<QueuePartition> partitions) {
         return sum(partitions, counts -> counts.ready() + counts.inFlight() + counts.retrying() + counts.failed());
     }
 

@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.SetOffsets;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
@@ -67,6 +68,11 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
         }
 
         @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.OffsetsMoved(queue, topic, _ -> Effect.END));
+        }
+
+        @Override
         public List<Permission> permissions() {
             return new BeginReading(queue, topic).permissions();
         }
@@ -88,6 +94,11 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
         @Override
         public List<Permission> permissions() {
             return List.of(Permission.onTopic(Operation.DELETE, topic));
+        }
+
+        @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.RecordsDeleted(topic, _ -> Effect.END), new Effect.DelayedRecordsDeleted(topic));
         }
 
         @Override

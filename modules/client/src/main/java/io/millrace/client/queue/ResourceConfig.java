@@ -46,7 +46,8 @@ record ResourceConfig(ConfigResource.Type kind, String name, Map<String, Setting
     static ResourceConfig of(TopicSpec topic) {
         var settings = new TreeMap<String, Setting>();
         topic.config()
-                .forEach((key, value) -> settings.put(key, new Setting(key, value, Setting.TOPIC, "", false, false)));
+                .forEach((key, value) ->
+                        settings.put(key, new Setting(key, value, Setting.TOPIC, "", false, false, List.of())));
         return new ResourceConfig(ConfigResource.Type.TOPIC, topic.name(), settings);
     }
 

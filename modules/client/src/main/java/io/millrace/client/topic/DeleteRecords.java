@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
@@ -30,6 +31,11 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
     @Override
     public List<Permission> permissions() {
         return List.of(Permission.onTopic(Operation.DELETE, topic));
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.RecordsDeleted(topic, partition -> before.getOrDefault(partition, 0L)));
     }
 
     @Override

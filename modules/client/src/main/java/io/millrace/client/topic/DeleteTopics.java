@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
@@ -28,6 +29,11 @@ public record DeleteTopics(List<String> topics) implements Step {
         return topics.stream()
                 .map(topic -> new Permission(Operation.DELETE, ResourceType.TOPIC, topic, true))
                 .toList();
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return topics.stream().<Effect>map(Effect.TopicDeleted::new).toList();
     }
 
     @Override

@@ -31,6 +31,10 @@ public final class OffsetLookup {
     /// The time that stands for the next message that is written.
     public static final long LATEST = -1;
 
+    /// The time that stands for the first message on the leader's disk.
+    public static final long EARLIEST_LOCAL = -4;
+
+    private static final int FIRST_VERSION_WITH_EARLIEST_LOCAL = 8;
     private static final Duration RETRY = Duration.ofMillis(50);
 
     private OffsetLookup() {}
@@ -180,6 +184,8 @@ public final class OffsetLookup {
                 .setReplicaId(-1)
                 .setIsolationLevel(isolation.id())
                 .setTopics(List.of(asked));
-        return kafka.send(leader, Call.of(request), timeout).topics().getFirst().partitions();
+        var call = Call.of(request);
+        if (timestamp == EARLIEST_LOCAL) call = call.withVersion(FIRST_VERSION_WITH_EARLIEST_LOCAL);
+        return kafka.send(leader, call, timeout).topics().getFirst().partitions();
     }
 }

@@ -121,7 +121,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "topics/{topic}/count", Set.of("offset"), CountRoute::handle);
         routes.add("GET", "topics/{topic}/consumers", none, TopicConsumersRoute::list);
         routes.add("GET", "topics/{topic}/delayed", none, DelayedRoutes::count);
-        routes.add("DELETE", "topics/{topic}/delayed", none, DelayedRoutes::purge);
+        routes.add("DELETE", "topics/{topic}/delayed", DryRun.PARAMETERS, DelayedRoutes::purge);
         routes.add("GET", "topics/{topic}/delayed/messages", DelayedRoutes.PARAMETERS, DelayedRoutes::list);
         routes.add("GET", "topics", TopicRoutes.LIST_PARAMETERS, TopicRoutes::list);
         routes.add("POST", "topics", DryRun.PARAMETERS, TopicChangeRoutes::create);

@@ -5,6 +5,7 @@ import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {count, plural, time} from './format.js';
 import {field, openDialog} from './dialog.js';
+import {costList} from './costs.js';
 import {note} from './note.js';
 import {problemText} from './problem.js';
 import {all, line} from './messages.js';
@@ -65,7 +66,8 @@ function openWithPreview({request, describe, onDone, content, ...options}) {
   let latest = 0;
   const update = async () => {
     const own = ++latest;
-    const shown = await request(true).then(result => h('p', null, describe(result)), problem => h('div', {class: 'error'}, problemText(problem)));
+    const shown = await request(true).then(
+      result => [costList(result.costs ?? []), h('p', null, describe(result))], problem => h('div', {class: 'error'}, problemText(problem)));
     if (own === latest) replace(preview, shown);
   };
   openDialog({...options, content: [content, preview], submit: async () => onDone(await request(false))}).addEventListener('change', update);

@@ -5,6 +5,7 @@ import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {plural, time} from './format.js';
 import {openDialog} from './dialog.js';
+import {costPreview} from './costs.js';
 import {note} from './note.js';
 import {problemText} from './problem.js';
 import {line} from './messages.js';
@@ -45,7 +46,7 @@ function purge(topic, onPurged) {
     title: `Purge the delayed messages of ${topic}`,
     action: 'Purge',
     dangerous: true,
-    content: h('p', null, 'No group that reads the topic will get them. They are lost permanently.'),
+    content: costPreview(send('DELETE', path`topics/${topic}/delayed`, {query: {dry_run: true}})),
     submit: async () => {
       const result = await send('DELETE', path`topics/${topic}/delayed`);
       note(`Purged ${plural(result.deleted_messages, 'delayed message')}`);

@@ -6,6 +6,7 @@ import {why} from './why.js';
 import {Table} from './table.js';
 import {count, duration, plural} from './format.js';
 import {field, openDialog} from './dialog.js';
+import {costList, costPreview} from './costs.js';
 import {note} from './note.js';
 import {problemText} from './problem.js';
 import {link} from './topics.js';
@@ -85,7 +86,8 @@ function remove(group, isQueue, members) {
     dangerous: true,
     content: [
       members.length > 0 && h('p', {class: 'problem'}, `The group has ${plural(members.length, 'member')}. Stop them first.`),
-      h('p', null, 'Its offsets are lost: a client that uses this name again reads messages twice, or skips them.'),
+      members.length === 0 && costPreview(send('DELETE', path`consumer-groups/${group}`, {query: {dry_run: true}})),
+      h('p', null, 'A client that uses this name again reads messages twice, or skips them.'),
       isQueue && h('p', null, 'The topics and dead letters of this queue stay. ', h('a', {href: queueLink(group)}, 'Its own page'), ' deletes them, too.'),
     ],
     submit: async () => {
@@ -140,13 +142,12 @@ function reset(group, offsets, members, onMoved) {
     if (!topic.value || to.value === 'time' && !inputs.time.value) return replace(preview);
     const own = ++latest;
     try {
-      const {moves} = await request(true);
+      const {moves, costs} = await request(true);
       if (own !== latest) return undefined;
       const again = moves.reduce((sum, one) => sum + Math.max(0, (one.from ?? one.to) - one.to), 0);
-      const skipped = moves.reduce((sum, one) => sum + Math.max(0, one.to - (one.from ?? one.to)), 0);
       replace(preview,
-        h('p', null, again ? `${plural(again, 'message')} would be read again. ` : '', skipped ? `${plural(skipped, 'message')} would be skipped.` : '',
-          !again && !skipped && 'Nothing would change.'),
+        costList(costs),
+        h('p', null, again > 0 && `${plural(again, 'message')} would be read again.`, moves.every(one => one.from === one.to) && 'Nothing would change.'),
         h('table', null, h('thead', null, h('tr', null, ['Partition', 'From', 'To'].map(title => h('th', {class: 'number'}, title)))),
           h('tbody', null, moves.map(one => h('tr', null, [one.partition, count(one.from), count(one.to)].map(cell => h('td', {class: 'number'}, cell)))))));
     } catch (problem) {

@@ -5,6 +5,7 @@ import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {duration, plural} from './format.js';
 import {field, openDialog} from './dialog.js';
+import {costPreview} from './costs.js';
 import {note} from './note.js';
 import {link} from './topics.js';
 import {STATES, figure, oldest, queueLink, stallList} from './queues.js';
@@ -93,7 +94,10 @@ function purge(name, onPurged) {
     title: `Purge ${name}`,
     action: 'Purge',
     dangerous: true,
-    content: h('p', null, 'No worker will get the messages that are in the queue now. Its dead letters stay.'),
+    content: [
+      h('p', null, 'No worker will get the messages that are in the queue now. Its dead letters stay.'),
+      costPreview(send('POST', path`queues/${name}/purge`, {query: {dry_run: true}, body: {}})),
+    ],
     submit: async () => {
       const result = await send('POST', path`queues/${name}/purge`, {body: {}});
       note(`Purged ${result.purged === null ? 'all messages' : plural(result.purged + result.purged_delayed, 'message')}`);
@@ -105,11 +109,12 @@ function purge(name, onPurged) {
 async function remove(name) {
   const preview = h('p', {role: 'status'});
   const request = isPreview => send('DELETE', path`queues/${name}`, {query: {dry_run: isPreview}});
+  const dryRun = request(true);
   openDialog({
     title: `Delete ${name}`,
     action: 'Delete',
     dangerous: true,
-    content: [preview, field('Type the name of the queue', h('input', {name: 'name', required: true, autocomplete: 'off'}))],
+    content: [preview, costPreview(dryRun), field('Type the name of the queue', h('input', {name: 'name', required: true, autocomplete: 'off'}))],
     submit: async values => {
       if (values.name !== name) throw new Error('That is not the name of the queue.');
       await request(false);
@@ -117,7 +122,7 @@ async function remove(name) {
       location.hash = '#/queues';
     },
   });
-  replace(preview, await request(true).then(
-    ({deleted_topics: topics}) => topics.length ? `This deletes ${topics.join(' and ')} with all messages and views, permanently.` : 'Its topics stay.',
-    problem => problem.message));
+  replace(preview, await dryRun.then(
+    ({deleted_topics: topics}) => topics.length ? `This deletes ${topics.join(' and ')} with all messages and views.` : 'Its topics stay.',
+    () => ''));
 }

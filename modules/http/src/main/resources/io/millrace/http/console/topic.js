@@ -6,6 +6,7 @@ import {why} from './why.js';
 import {Table} from './table.js';
 import {bytes, count, duration} from './format.js';
 import {openDialog, field} from './dialog.js';
+import {costList, costPreview} from './costs.js';
 import {note} from './note.js';
 import {link} from './topics.js';
 import {showMessages} from './messages.js';
@@ -123,9 +124,15 @@ async function showSettings(content, name, summary, {signal, fail}) {
       setting.source === 'topic' && h('label', null, h('input', {type: 'checkbox', name: 'reset'}), ' Use the default instead'),
     ],
     submit: async ({value, reset}) => {
-      await send('PATCH', path`topics/${name}`, {body: {config: {[setting.name]: reset ? null : value}}});
-      note(`Changed ${setting.name}`);
-      await refresh();
+      const body = {config: {[setting.name]: reset ? null : value}};
+      const submit = async () => {
+        await send('PATCH', path`topics/${name}`, {body});
+        note(`Changed ${setting.name}`);
+        await refresh();
+      };
+      const {costs} = await send('PATCH', path`topics/${name}`, {query: {dry_run: true}, body});
+      if (!costs.some(cost => cost.loss)) await submit();
+      else openDialog({title: 'Accept this loss?', action: 'Change anyway', dangerous: true, content: costList(costs), submit});
     },
   });
   const movedKeys = h('p', {role: 'status'});
@@ -153,7 +160,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
     action: 'Delete',
     dangerous: true,
     content: [
-      h('p', null, 'All its messages are lost.'),
+      costPreview(send('DELETE', path`topics/${name}`, {query: {dry_run: true}})),
       field('Type its name to confirm', h('input', {name: 'name', autocomplete: 'off', autofocus: true})),
     ],
     submit: async values => {

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.deadletter;
 
+import io.millrace.client.cost.CostSurvey;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.DeadLetterScan;
@@ -113,15 +114,17 @@ public final class DeadLetterRoutes {
         var wanted = RequestJson.parse(request.body().array(), PURGE_EXAMPLE, Purge::read);
         var scan = scan(request);
         var purge = scan.purge(wanted.isRedrivenOnly(), wanted.beforeMs());
+        var costs = CostSurvey.of(request.kafka(), purge.plan());
         if (!wanted.isPreview()) purge.plan().run(request.kafka());
         return RestResponse.json(
-                200,
-                out -> out.startObject()
-                        .field("topic", topic)
-                        .field("dry_run", wanted.isPreview())
-                        .field("deleted_messages", purge.count())
-                        .field("more", !scan.isComplete())
-                        .endObject());
+                        200,
+                        out -> out.startObject()
+                                .field("topic", topic)
+                                .field("dry_run", wanted.isPreview())
+                                .field("deleted_messages", purge.count())
+                                .field("more", !scan.isComplete())
+                                .endObject())
+                .with(costs);
     }
 
     static DeadLetterScan scan(RestRequest request) throws IOException, InterruptedException {

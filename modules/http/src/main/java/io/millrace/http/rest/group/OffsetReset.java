@@ -3,6 +3,7 @@ package io.millrace.http.rest.group;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.cost.CostSurvey;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.ResetTarget;
 import io.millrace.client.offset.TopicPosition;
@@ -68,7 +69,8 @@ public final class OffsetReset {
             out.endArray().endObject();
         });
         // a preview is also for a group that still has members, and for a user that may only look
-        if (wanted.isPreview() && !request.flag("dry_run", false)) return response;
+        if (wanted.isPreview() && !request.flag("dry_run", false))
+            return response.with(CostSurvey.of(kafka, offsets.plan(moves)));
         return DryRun.run(request, offsets.plan(moves), _ -> response);
     }
 

@@ -1,7 +1,11 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.plan.Plan;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.PurgeDelayedRecords;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -62,9 +66,14 @@ public final class DelayedRoutes {
     }
 
     /// `DELETE topics/{topic}/delayed`
-    public static RestResponse purge(RestRequest request) throws IOException, InterruptedException {
+    public static RestResponse purge(RestRequest request) throws Problem, IOException, InterruptedException {
         var topic = request.parameter("topic");
-        long purged = DelayedRecordQueries.of(request.kafka()).purge(topic, Uuid.ZERO_UUID);
+        var step = new PurgeDelayedRecords(topic, Uuid.ZERO_UUID);
+        if (request.flag("dry_run", false)) {
+            TopicMetadata.require(request.kafka(), topic);
+            return DryRun.respond(request, Plan.of(step));
+        }
+        long purged = step.purge(request.kafka());
         return RestResponse.json(
                 200,
                 out -> out.startObject()

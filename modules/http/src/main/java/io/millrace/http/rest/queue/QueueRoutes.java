@@ -1,6 +1,7 @@
 package io.millrace.http.rest.queue;
 
 import io.millrace.client.FieldNames;
+import io.millrace.client.cost.CostSurvey;
 import io.millrace.client.queue.GroupListing;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
@@ -73,11 +74,12 @@ public final class QueueRoutes {
         var name = request.parameter("queue");
         boolean isPreview = request.flag("dry_run", false);
         var deletion = QueueDeletion.prepare(request.kafka(), name);
-        if (!isPreview) deletion.plan().run(request.kafka());
+
         var fields = FieldNames.SNAKE_CASE.object().put("name", name).put("dry_run", isPreview);
         fields.put("deleted_topics", deletion.deletedTopics()).put("kept_topics", deletion.keptTopics());
-        if (isPreview)
-            fields.values().putAll(deletion.plan().preview(request.kafka()).toJson(FieldNames.SNAKE_CASE));
+        if (!isPreview) return DryRun.run(request, deletion.plan(), _ -> RestResponse.ofTree(200, fields.values()));
+        var plan = deletion.plan().preview(request.kafka());
+        fields.values().putAll(plan.toJson(FieldNames.SNAKE_CASE, CostSurvey.of(request.kafka(), plan)));
         return RestResponse.ofTree(200, fields.values());
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.http.rest.route;
 
 import io.millrace.client.FieldNames;
+import io.millrace.client.cost.CostSurvey;
 import io.millrace.client.plan.Plan;
 import java.io.IOException;
 import java.util.Set;
@@ -12,17 +13,21 @@ public final class DryRun {
 
     private DryRun() {}
 
-    /// Runs the plan, and responds with `result`; in a dry run checks the plan, and responds with its steps.
+    /// Runs the plan, and responds with `result`, and with the costs of a loss. A dry run checks the plan, and
+    /// responds with its costs and steps.
     public static RestResponse run(RestRequest request, Plan plan, Route result)
             throws Problem, IOException, InterruptedException {
         if (request.flag("dry_run", false)) return respond(request, plan);
-        plan.run(request.kafka());
-        return result.handle(request);
+        plan.check(request.kafka(), false);
+        var costs = CostSurvey.of(request.kafka(), plan);
+        plan.runChecked(request.kafka());
+        var response = result.handle(request);
+        return costs.hasLoss() ? response.with(costs) : response;
     }
 
     /// The response to a dry run.
     public static RestResponse respond(RestRequest request, Plan plan) throws IOException, InterruptedException {
         plan.check(request.kafka());
-        return RestResponse.ofTree(200, plan.toJson(FieldNames.SNAKE_CASE));
+        return RestResponse.ofTree(200, plan.toJson(FieldNames.SNAKE_CASE, CostSurvey.of(request.kafka(), plan)));
     }
 }

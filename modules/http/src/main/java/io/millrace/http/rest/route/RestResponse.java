@@ -1,6 +1,8 @@
 package io.millrace.http.rest.route;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.client.FieldNames;
+import io.millrace.client.plan.Costs;
 import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
 import java.io.IOException;
@@ -68,6 +70,16 @@ public record RestResponse(
         var all = new LinkedHashMap<>(headers);
         all.put(header, value);
         return new RestResponse(status, contentType, all, body, streamed);
+    }
+
+    /// The same response with the field `costs`. Its body must be a JSON object that has fields.
+    public RestResponse with(Costs costs) {
+        var fields = StandardCharsets.UTF_8.decode(body.duplicate()).toString();
+        var json = "%s,\"costs\":%s}\n"
+                .formatted(
+                        fields.substring(0, fields.lastIndexOf('}')), Json.toJson(costs.toJson(FieldNames.SNAKE_CASE)));
+        return new RestResponse(
+                status, contentType, headers, ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)), streamed);
     }
 
     /// Sets the headers of this response, and the headers that all responses have.

@@ -1,0 +1,76 @@
+package io.millrace.client.cost;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.client.Call;
+import io.millrace.client.TestSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.cluster.RaiseLevel;
+import io.millrace.client.config.ChangeSettings;
+import io.millrace.client.group.DeleteGroup;
+import io.millrace.client.group.SetOffsets;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.DeleteTopics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Test;
+
+class CostSurveyTest {
+
+    private final AtomicInteger requests = new AtomicInteger();
+
+    private final TestSession silentCluster = new TestSession(1, "User:alice") {
+        @Override
+        public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) throws UnansweredException {
+            requests.incrementAndGet();
+            throw new UnansweredException("no connection");
+        }
+    };
+
+    @Test
+    void whatCannotBeCountedIsALossOfUnknownSize() throws Exception {
+        for (var step : List.of(
+                new DeleteTopics(List.of("a")),
+                new DeleteGroup("g"),
+                SetOffsets.ofShareGroup("g", "a", Map.of(0, 5L)),
+                ChangeSettings.ofTopic("a", Map.of("retention.ms", "30")),
+                ChangeSettings.ofTopic("a", Map.of("replication.factor", "1")))) {
+            var first = CostSurvey.of(silentCluster, Plan.of(step)).all().getFirst();
+            assertTrue(first.isLoss() && first.text().contains("unknown"), first::line);
+            assertNull(first.count());
+        }
+    }
+
+    @Test
+    void aHarmlessSettingIsNoLossEvenIfItsValueIsUnknown() throws Exception {
+        var plan = Plan.of(ChangeSettings.ofTopic("a", Map.of("segment.bytes", "2097152")));
+        assertEquals(
+                List.of("setting: topic a: segment.bytes unknown -> 2.0 MiB"),
+                CostSurvey.of(silentCluster, plan).lines());
+    }
+
+    @Test
+    void aPlanWithoutEffectsTakesNoRequest() throws Exception {
+        assertEquals(
+                List.of(),
+                CostSurvey.of(silentCluster, Plan.of(new RaiseLevel(2))).all());
+        assertEquals(0, requests.get());
+    }
+
+    @Test
+    void nothingIsSentAfterTheDeadlineOrTwiceToASilentNode() {
+        var call = Call.of(new MetadataRequestData());
+        assertThrows(UnansweredException.class, () -> new LimitedSender(silentCluster, Duration.ZERO).send(call));
+        var sender = new LimitedSender(silentCluster, Duration.ofHours(1));
+        for (int i = 0; i < 2; i++)
+            assertThrows(UnansweredException.class, () -> sender.send(2, call, sender.timeout()));
+        assertEquals(1, requests.get());
+    }
+}

@@ -1,0 +1,144 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.CliRun;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Commands and routes say what a change costs.
+@ExtendWith(SharedBroker.class)
+@MillraceOnly("Kafka has no HTTP port")
+class CostsScenario {
+
+    private final BrokerProcess broker;
+    private final HttpApi api;
+    private final String topic;
+
+    CostsScenario(BrokerProcess broker) {
+        this.broker = broker;
+        this.api = HttpApi.of(broker);
+        this.topic = TestTopics.create(broker, "costs", 1, Map.of("retention.ms", "-1"));
+    }
+
+    /// In paths and bodies, `@` stands for the name of the topic.
+    private JsonNode send(int status, String method, String path, String body) {
+        return api.expect(
+                status,
+                method,
+                path.replace("@", topic),
+                body.replace("@", topic).replace('\'', '"'));
+    }
+
+    /// Six records are ten days old, and four are new. A group has read two.
+    @BeforeEach
+    void fill() {
+        long oldMs = System.currentTimeMillis() - Duration.ofDays(10).toMillis();
+        send(
+                201,
+                "POST",
+                "topics/@/messages",
+                "{'value': 1, 'timestamp': %d} ".formatted(oldMs).repeat(6) + "{'value': 2} ".repeat(4));
+        commit("@.g", "@", 2);
+    }
+
+    private void commit(String group, String in, int offset) {
+        send(
+                200,
+                "POST",
+                "consumer-groups/" + group + "/offsets",
+                "{'topic': '%s', 'partitions': [{'partition': 0, 'offset': %d}]}".formatted(in, offset));
+    }
+
+    private String costs(String command) {
+        return CliRun.at(
+                        broker.bootstrap(),
+                        new byte[0],
+                        command.replace("@", topic).split(" "))
+                .exits(0)
+                .err()
+                .replace(topic, "@");
+    }
+
+    private void assertCosts(String command, String... parts) {
+        var said = costs(command + " --dry-run");
+        for (var part : parts) assertTrue(said.contains(part), () -> command + " lacks '" + part + "':\n" + said);
+    }
+
+    @Test
+    void aScriptIsToldTheLossesFirstAndGoesOn() {
+        assertEquals(
+                List.of(
+                        "loss: topic @: 6 of 10 records will be deleted: older than 7d",
+                        "loss: group @.g: 4 unread records in @ will be deleted: older than 7d",
+                        "setting: topic @: retention.ms unlimited -> 7d (the default)"),
+                costs("config unset retention.ms --topic @").lines().limit(3).toList());
+    }
+
+    @Test
+    void everyStricterSettingIsCounted() {
+        var set = "config set --topic @ ";
+        assertCosts(set + "retention.ms=600000", "6 of 10 records", "from now on", "in use: topic @: written by http");
+        assertCosts(set + "retention.bytes=0", "about 10 of 10 records");
+        assertCosts(set + "cleanup.policy=compact", "up to 10 of 10 records");
+        assertCosts(set + "retention.consumers=@.g", "2 of 10 records");
+        assertCosts(set + "retention.consumers=*", "2 of 10 records");
+        assertCosts("config set --broker default log.retention.bytes=0", "topic @: about 10 of 10", "loss: all nodes");
+    }
+
+    @Test
+    void aSettingThatTakesNothingIsNoLoss() {
+        for (var change : List.of(
+                "--topic @ retention.ms=2592000000",
+                "--topic @ retention.bytes=1000000000",
+                "--topic @ retention.ms=30 cleanup.policy=",
+                "--broker default log.retention.ms=86400000")) {
+            var said = costs("config set --dry-run " + change);
+            assertTrue(said.contains("setting: ") && !said.contains("loss: topic @:"), said);
+        }
+        assertEquals("", costs("group reset-offsets @.g --to EARLIEST --dry-run"));
+    }
+
+    @Test
+    void deletionsAndResetsAreCounted() {
+        costs("topic view create @.v --from @ --where a\u00A0=1");
+        commit("@.viewer", "@.v", 7);
+        assertCosts("topic delete @", "10 of 10 records", "@.g: 8 unread", "@.viewer: up to 3 unread records in @.v");
+        assertCosts("topic view delete @.v", "@.viewer: 1 offset in @.v");
+        assertCosts("topic delete-records @ --before 5", "5 of 10 records", "3 unread records");
+        assertCosts("group reset-offsets @.g --to 9", "7 unread records in @ will be skipped");
+        assertCosts("group delete @.g", "1 offset in @", "8 unread records");
+        assertCosts("group delete-offsets @.g --topic @", "1 offset in @");
+    }
+
+    @Test
+    void jobsDelayedRecordsAndDeadLettersAreCounted() {
+        costs("queue create @.q --keep-dead FOREVER --order None");
+        var old = "{'value': 1, 'timestamp': 1000} ";
+        send(201, "POST", "topics/@.q/messages", old.repeat(3));
+        send(201, "POST", "topics/@.q/messages", "{'value': 1, 'headers': {'deliver-after': '1d'}}");
+        send(201, "POST", "topics/dlq.@.q/messages", old.repeat(2));
+        assertCosts("queue delete @.q", "3 unfinished jobs", "1 delayed record", "2 of 2 dead letters");
+        assertCosts("queue purge @.q", "3 unfinished jobs", "1 delayed record");
+        assertCosts("topic delayed purge @.q", "1 delayed record");
+        assertCosts("queue alter @.q --keep-dead 1d", "2 of 2 dead letters", "unlimited -> 1d");
+        assertCosts("queue alter @.q --ttl 1d", "3 unfinished jobs in @.q will expire");
+    }
+
+    @Test
+    void routesHaveTheCostsBeforeAndAfterALoss() {
+        for (var path : List.of("topics/@?dry_run=true", "topics/@")) {
+            var costs = send(200, "DELETE", path, "").at("/costs");
+            assertEquals(
+                    List.of("records", "unread_records"),
+                    costs.findValuesAsText("kind").subList(0, 2));
+            assertEquals(List.of("10", "8"), costs.findValuesAsText("count").subList(0, 2));
+        }
+    }
+}
