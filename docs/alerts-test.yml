@@ -552,6 +552,15 @@ tests:
       - {eval_time: 10m, expr: &alert 'count(ALERTS{alertname="MillraceLinkStopped",alertstate="firing"})'}
       - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceLinkLacksTopics
+    interval: 1m
+    input_series:
+      - series: 'millrace_link_uncopied_topics{job="millrace",instance="n1",link="east"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 10m, expr: &alert 'count(ALERTS{alertname="MillraceLinkLacksTopics",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceLinkTroubled
     interval: 1m
     input_series:

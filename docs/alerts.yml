@@ -430,6 +430,14 @@ groups:
           summary: "link {{ $labels.link }} has {{ $value }} stopped partitions"
           action: "`millrace link status` has the reason, and the command that repairs them."
 
+      - alert: MillraceLinkLacksTopics
+        expr: millrace_link_uncopied_topics{job="millrace"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "link {{ $labels.link }} does not copy {{ $value }} topics that it selects"
+          action: "`millrace link status` names them, each with its remedy. A failover would lack their records."
+
       - alert: MillraceLinkTroubled
         expr: millrace_link_troubles{job="millrace"} > 0
         for: 15m

@@ -52,6 +52,7 @@ class AlertRulesTest {
             "millrace_link_stopped_partitions",
             "millrace_link_stray_records",
             "millrace_link_troubles",
+            "millrace_link_uncopied_topics",
             "millrace_log_cut_bytes_total",
             "millrace_log_cleaner_uncleanable_partitions",
             "millrace_log_quarantined_offsets_total",

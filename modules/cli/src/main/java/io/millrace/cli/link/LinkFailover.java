@@ -41,6 +41,8 @@ final class LinkFailover extends NamedLinkCommand {
         if (isDryRun) return printPreview(link, mirrors);
         boolean isRepeated = mirrors.isEmpty() && !link.mirrors().isEmpty();
         if (!isRepeated) {
+            for (var topic : topics.uncopied(link))
+                note("warning: %s was not being copied, so its records may be missing".formatted(topic));
             confirmation.require(
                     context(),
                     "Fail over %s? What is not copied yet stays missing. Lag: %s."

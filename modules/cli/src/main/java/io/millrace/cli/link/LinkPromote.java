@@ -89,6 +89,8 @@ final class LinkPromote extends NamedLinkCommand {
                     "see what may be missing: millrace link status " + name);
         return CommandException.failed(
                 link.progress().isEmpty() ? "the promotion was rolled back" : link.progress(),
-                "the link goes on copying; to wait longer, give a higher --timeout");
+                link.uncopiedTopics().isEmpty()
+                        ? "the link goes on copying; to wait longer, give a higher --timeout"
+                        : "the link goes on copying; --topics promotes only some of its topics");
     }
 }

@@ -14,11 +14,11 @@ import picocli.CommandLine.Option;
         description = "Show the lag of a link, and why partitions wait or have stopped.",
         footer = {
             "",
-            "The lag is unknown (null in JSON) while the source does not answer.",
-            "Exits with 1 if a partition has stopped.",
+            "The lag is unknown (null in JSON) while the source does not answer, or a topic is not copied.",
+            "Exits with 1 if a partition has stopped, or a selected topic cannot be copied.",
             "JSON: {\"name\",\"state\",\"from\",\"sourceClusterId\",\"topics\",\"exclude\",\"prefix\",\"groups\",",
             "  \"excludeGroups\",\"schemas\",\"acls\",\"startMs\",\"bytesPerSecond\",\"bridge\",\"lagRecords\",",
-            "  \"lagMs\",\"progress\",\"troubles\":[{\"reason\",\"remedy\"}],\"mirrorCount\",",
+            "  \"lagMs\",\"progress\",\"troubles\":[{\"reason\",\"remedy\"}],\"uncopiedTopics\",\"mirrorCount\",",
             "  \"stoppedPartitions\",\"mirrors\":[{\"topic\",\"sourceTopic\",\"state\",\"savedTopic\",",
             "  \"lagRecords\",\"lagMs\",\"partitions\":[{\"partition\",\"state\",\"copiedEndOffset\",",
             "  \"sourceEndOffset\",\"lastContactMs\",\"lagRecords\",\"lagMs\",\"reason\",\"remedy\",",
@@ -36,7 +36,9 @@ final class LinkStatusCommand extends NamedLinkCommand {
     int execute(LinkRequests links) throws Exception {
         var link = topics.of(links.describe(name));
         printStatus(link, text -> text.status(link));
-        return LinkDocuments.stoppedPartitions(link.mirrors()) > 0 ? ExitCode.FAILED : ExitCode.OK;
+        boolean lacksRecords = LinkDocuments.stoppedPartitions(link.mirrors()) > 0
+                || !topics.uncopied(link).isEmpty();
+        return lacksRecords ? ExitCode.FAILED : ExitCode.OK;
     }
 
     @Override

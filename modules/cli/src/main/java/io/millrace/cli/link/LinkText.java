@@ -64,6 +64,7 @@ final class LinkText {
         if (spec.bytesPerSecond() != LinkSpec.UNLIMITED)
             fact("rate", "at most %s/s".formatted(ByteSizeFormat.format(spec.bytesPerSecond())));
         fact("lag", lag(link));
+        fact("uncopied", String.join(" ", shown(link.uncopiedTopics())));
         fact("progress", link.progress());
         if (!link.mirrors().isEmpty()) {
             println("");
@@ -130,7 +131,7 @@ final class LinkText {
     }
 
     void differences(List<Difference> differences) {
-        for (var each : differences) trouble(words(each.kind()), new Trouble(each.reason(), each.remedy()));
+        for (var each : differences) trouble(words(each.kind()), each.trouble());
         println("found " + CountFormat.format(differences.size(), "difference"));
     }
 

@@ -3,17 +3,19 @@ package io.millrace.cli.link;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.json.Json;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkRequest;
-import io.millrace.model.link.MirrorStatus;
+import io.millrace.model.link.LinkStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,9 +27,9 @@ import picocli.CommandLine.Mixin;
         footer = {
             "",
             "Reads all copied records on both sides, changes nothing, and says what it did not compare.",
-            "Exits with 1 if they differ. At most 100 differences are shown.",
+            "Exits with 1 if they differ, or a selected topic is not being copied. At most 100 differences are shown.",
             "JSON: {\"partitions\",\"records\",\"skipped\",\"differenceCount\",",
-            "  \"differences\":[{\"topic\",\"partition\",\"detail\"}],\"notCompared\"}"
+            "  \"differences\":[{\"topic\",\"partition\",\"detail\"}],\"notCompared\",\"uncopiedTopics\"}"
         })
 final class LinkVerify extends NamedLinkCommand {
 
@@ -42,6 +44,7 @@ final class LinkVerify extends NamedLinkCommand {
 
     private final List<Mismatch> shown = new ArrayList<>();
     private final List<String> notCompared = new ArrayList<>();
+    private final Set<String> uncopied = new TreeSet<>();
     private long partitions;
     private long records;
     private long skipped;
@@ -49,7 +52,8 @@ final class LinkVerify extends NamedLinkCommand {
 
     @Override
     int execute(LinkRequests links) throws Exception {
-        var mirrors = topics.of(links.describe(name)).mirrors();
+        var link = topics.of(links.describe(name));
+        var mirrors = link.mirrors();
         if (mirrors.isEmpty())
             throw CommandException.notFound(
                     "link %s has no mirrors to compare".formatted(name), "see: millrace link status " + name);
@@ -57,10 +61,10 @@ final class LinkVerify extends NamedLinkCommand {
         for (var mirror : mirrors)
             for (int partition = 0; partition < mirror.partitions().size(); partition++)
                 compare(links, polling, mirror.topic(), partition);
-        noteOmissions(links, mirrors);
+        noteOmissions(links, link);
         if (json) printJson();
         else printText();
-        return differences > 0 ? ExitCode.FAILED : ExitCode.OK;
+        return differences > 0 || !uncopied.isEmpty() ? ExitCode.FAILED : ExitCode.OK;
     }
 
     /// Ends at the first end offset that it sees, since a mirror may grow faster than it is compared.
@@ -85,15 +89,23 @@ final class LinkVerify extends NamedLinkCommand {
         partitions++;
     }
 
-    private void noteOmissions(LinkRequests links, List<MirrorStatus> mirrors) throws InterruptedException {
-        var behind = mirrors.stream()
+    private void noteOmissions(LinkRequests links, LinkStatus link) throws InterruptedException {
+        uncopied.addAll(topics.uncopied(link));
+        for (var mirror : link.mirrors())
+            if (LinkDocuments.stoppedPartitions(List.of(mirror)) > 0) uncopied.add(mirror.topic());
+        var behind = link.mirrors().stream()
                 .filter(mirror -> !mirror.state().isDetached() && !Lag.NONE.equals(mirror.lag()))
                 .toList();
         if (!behind.isEmpty()) notCompared.add("what was not copied yet; the lag was " + LinkText.lag(behind));
-        for (var found : links.checkIfPossible(new LinkRequest.Check(name)))
+        for (var found : links.checkIfPossible(new LinkRequest.Check(name))) {
+            found.trouble()
+                    .uncopiedTopic()
+                    .filter(topic -> topics.selects(link, topic))
+                    .ifPresent(uncopied::add);
             if (OMISSIONS.contains(found.kind())
                     && (found.name().isEmpty() || topics.patterns().matches(found.name())))
                 notCompared.add(found.reason());
+        }
     }
 
     private String summary() {
@@ -112,6 +124,7 @@ final class LinkVerify extends NamedLinkCommand {
             out().println("skipped %s that one side has deleted or compacted, or that lie before --start"
                     .formatted(CountFormat.format(skipped, "record")));
         notCompared.forEach(reason -> out().println("not compared: " + reason));
+        if (!uncopied.isEmpty()) out().println("not being copied: " + String.join(" ", uncopied));
     }
 
     private void printJson() {
@@ -119,11 +132,19 @@ final class LinkVerify extends NamedLinkCommand {
                 .map(each -> Json.object("topic", each.topic(), "partition", each.partition(), "detail", each.detail()))
                 .toList();
         print(Json.object(
-                "partitions", partitions,
-                "records", records,
-                "skipped", skipped,
-                "differenceCount", differences,
-                "differences", details,
-                "notCompared", notCompared));
+                "partitions",
+                partitions,
+                "records",
+                records,
+                "skipped",
+                skipped,
+                "differenceCount",
+                differences,
+                "differences",
+                details,
+                "notCompared",
+                notCompared,
+                "uncopiedTopics",
+                List.copyOf(uncopied)));
     }
 }

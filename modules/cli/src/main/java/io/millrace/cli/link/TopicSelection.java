@@ -43,6 +43,18 @@ final class TopicSelection {
                         .toList());
     }
 
+    /// The selected ones among the [LinkStatus#uncopiedTopics].
+    List<String> uncopied(LinkStatus link) {
+        return link.uncopiedTopics().stream()
+                .filter(topic -> selects(link, topic))
+                .toList();
+    }
+
+    /// @param topic its name in either cluster
+    boolean selects(LinkStatus link, String topic) {
+        return patterns().matches(topic) || patterns().matches(link.spec().prefix() + topic);
+    }
+
     /// The topics of a link that are not promoted or failed over.
     static List<MirrorStatus> attached(LinkStatus link) {
         return link.mirrors().stream()

@@ -244,4 +244,33 @@ class LinkCommandsTest {
                         .out(),
                 "{\"differences\":[]}");
     }
+
+    @Test
+    void aTopicThatIsNotCopiedFailsStatusAndVerifyUnlessOthersAreSelected() throws Exception {
+        var lacking = link(
+                MirrorState.COPYING,
+                "",
+                List.of(partition(State.COPYING, null)),
+                Trouble.passing("its name is taken").asOmissionOf("payments"));
+        var equal = new LinkAnswer.Verified(5, 5, 5, 0, List.of());
+
+        assertContains(
+                new ScriptedLinks(lacking)
+                        .run(new LinkStatusCommand(), "east --json")
+                        .exits(1)
+                        .out(),
+                "\"uncopiedTopics\":[\"payments\"]");
+        assertContains(
+                new ScriptedLinks(lacking, equal, CHECKED)
+                        .run(new LinkVerify(), "east")
+                        .exits(1)
+                        .out(),
+                "not being copied: payments");
+        new ScriptedLinks(lacking)
+                .run(new LinkStatusCommand(), "east --topics orders")
+                .exits(0);
+        new ScriptedLinks(lacking, equal, CHECKED)
+                .run(new LinkVerify(), "east --topics orders")
+                .exits(0);
+    }
 }

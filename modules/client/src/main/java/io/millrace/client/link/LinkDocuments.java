@@ -99,6 +99,7 @@ public enum LinkDocuments {
                         link.troubles().stream()
                                 .map(trouble -> new Fields().trouble(trouble).values)
                                 .toList())
+                .put("uncopied_topics", link.uncopiedTopics())
                 .put("mirror_count", link.mirrors().size())
                 .put("stopped_partitions", stoppedPartitions(link.mirrors()));
     }

@@ -49,10 +49,14 @@ const partitionsOf = mirrors => mirrors.flatMap(({topic, partitions}) => partiti
 const rest = (items, limit) => items.length > limit && ` and ${count(items.length - limit)} more`;
 const lines = texts => [texts.slice(0, MAX_LINES).map(text => h('p', null, text)), rest(texts, MAX_LINES)];
 
+const uncopied = ({uncopied_topics: topics}) =>
+  topics.length > 0 && h('p', {class: 'error'}, `Not being copied: ${topics.slice(0, MAX_LINES).join(', ')}`, rest(topics, MAX_LINES));
+
 function facts(link) {
   const tile = (name, value) => h('div', null, h('dt', null, name), h('dd', null, value));
   return [
     h('p', {class: 'summary'}, badge(link.state), ` from ${link.from}`, link.progress && `: ${link.progress}`),
+    uncopied(link),
     h('dl', {class: 'tiles'}, tile('Lag in messages', lagInMessages(link)), tile('Behind', lagInTime(link)),
       tile('Topics', count(link.mirror_count)), tile('Stopped partitions', count(link.stopped_partitions))),
   ];
@@ -195,6 +199,6 @@ async function verify({link, result, signal}) {
     }
   }
   const omitted = (await differencesOf(link, signal)).differences.filter(({kind}) => ['unknown', 'link', 'topic'].includes(kind));
-  progress.after(h('div', null, lines(omitted.map(({reason}) => `Not compared: ${reason}`))));
+  progress.after(h('div', null, uncopied(link), lines(omitted.map(({reason}) => `Not compared: ${reason}`))));
   progress.textContent = `Compared: ${report()}`;
 }

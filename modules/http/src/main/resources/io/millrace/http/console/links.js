@@ -29,5 +29,6 @@ export async function show(container, {signal, fail}) {
 function title(link) {
   return h('span', null, h('a', {href: path`#/links/${link.name}`}, link.name),
     link.stopped_partitions > 0 && h('span', {class: 'badge bad'}, `${count(link.stopped_partitions)} stopped`),
+    link.uncopied_topics.length > 0 && h('span', {class: 'badge bad'}, `${plural(link.uncopied_topics.length, 'topic')} not copied`),
     link.troubles.length > 0 && h('span', {class: 'badge warn'}, plural(link.troubles.length, 'warning')));
 }

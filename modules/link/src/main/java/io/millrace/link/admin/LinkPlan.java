@@ -16,7 +16,6 @@ import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkSpec;
-import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.PlanItem;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +66,8 @@ final class LinkPlan {
     private static List<PlanItem> unmatched(LinkSpec spec, SourceSnapshot snapshot) {
         var items = new ArrayList<PlanItem>();
         var names = snapshot.metadata().topics().keySet();
-        for (var pattern : spec.topics().included())
-            if (names.stream().noneMatch(NamePatterns.of(pattern)::matches))
+        for (var pattern : spec.topics().unmatched(names))
+            if (!snapshot.hidden().contains(pattern))
                 items.add(
                         PlanItem.skipped(
                                 PlanItem.Kind.TOPIC,

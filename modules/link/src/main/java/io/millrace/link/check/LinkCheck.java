@@ -60,6 +60,9 @@ public final class LinkCheck {
                             new TopicCheck(cluster, source, link, plan, snapshot).run(),
                             FirstBatches.check(source, link, plan, snapshot, cluster.image()),
                             new GroupCheck(cluster, source, link, topics).run(),
+                            orUnknown(
+                                    "what applications need",
+                                    new ApplicationCheck(source, link, plan, snapshot, cluster.image()).run()),
                             orUnknown("the share groups", new ShareGroupCheck(cluster, source, link, topics).run()),
                             orUnknown("the settings of the brokers", BrokerSettings.compare(cluster, source)),
                             orUnknown("the ACLs", new AccessCheck(cluster, source, link, plan, snapshot).run())))
@@ -77,6 +80,11 @@ public final class LinkCheck {
                     "the link is paused",
                     "`millrace link resume %s`".formatted(status.name())));
         status.troubles().forEach(trouble -> found.add(of(Difference.Kind.LINK, trouble)));
+        status.mirrors().stream()
+                .flatMap(mirror -> mirror.partitions().stream())
+                .flatMap(partition -> Stream.ofNullable(partition.trouble()))
+                .filter(trouble -> trouble.uncopiedTopic().isPresent())
+                .forEach(trouble -> found.add(of(Difference.Kind.TOPIC, trouble)));
         for (var mirror : status.mirrors())
             mirror.partitions().stream()
                     .filter(partition -> partition.state() == PartitionStatus.State.STOPPED)

@@ -34,8 +34,14 @@ public final class GroupRequests {
     /// A source with more is not copied: each group takes a request in every round.
     private static final int MAX_GROUPS = 100_000;
 
-    /// @param state empty before Kafka 2.6
-    public record ListedGroup(String name, int coordinator, boolean isShareGroup, String state) {}
+    /// @param state     empty before Kafka 2.6
+    /// @param isConnect whether its members are workers of Kafka Connect
+    public record ListedGroup(String name, int coordinator, boolean isShareGroup, String state, boolean isConnect) {
+
+        public ListedGroup(String name, int coordinator, boolean isShareGroup, String state) {
+            this(name, coordinator, isShareGroup, state, false);
+        }
+    }
 
     private GroupRequests() {}
 
@@ -50,7 +56,11 @@ public final class GroupRequests {
                 return Task.failed("broker %d has more than %d groups".formatted(node, MAX_GROUPS));
             return Task.of(response.groups().stream()
                     .map(group -> new ListedGroup(
-                            group.groupId(), node, group.groupType().equalsIgnoreCase("share"), group.groupState()))
+                            group.groupId(),
+                            node,
+                            group.groupType().equalsIgnoreCase("share"),
+                            group.groupState(),
+                            group.protocolType().equals("connect")))
                     .sorted(Comparator.comparing(ListedGroup::name))
                     .toList());
         });

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,10 +139,13 @@ public final class LinkDuties {
         if (current == null) return new LinkReport.Findings("", List.of(), null);
         var all = current.duty().findings();
         if (all.troubles().size() <= MAX_TROUBLES) return all;
-        var first = new ArrayList<>(all.troubles().subList(0, MAX_TROUBLES));
+        var first = all.troubles().stream()
+                .sorted(Comparator.comparing(trouble -> trouble.uncopiedTopic().isEmpty()))
+                .limit(MAX_TROUBLES)
+                .collect(Collectors.toCollection(ArrayList::new));
         first.add(Trouble.passing(
                 "%d further troubles are not listed".formatted(all.troubles().size() - MAX_TROUBLES)));
-        return new LinkReport.Findings(all.progress(), first, all.bridgeLag());
+        return new LinkReport.Findings(all.progress(), first, all.lag());
     }
 
     /// Empty until the node has started completely.

@@ -18,7 +18,12 @@ final class LinkGauges {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private record Values(
-            @Nullable Lag lag, long stoppedPartitions, long troubles, long strayRecords, boolean isPaused) {
+            @Nullable Lag lag,
+            long stoppedPartitions,
+            long uncopiedTopics,
+            long troubles,
+            long strayRecords,
+            boolean isPaused) {
 
         long lagRecords() {
             return lag == null ? -1 : lag.records();
@@ -36,7 +41,7 @@ final class LinkGauges {
     private final List<String> names = new ArrayList<>();
 
     /// Written by the event loop, and read by the threads that collect metrics.
-    private volatile Values values = new Values(null, 0, 0, 0, false);
+    private volatile Values values = new Values(null, 0, 0, 0, 0, false);
 
     LinkGauges(LocalCluster cluster, Link link, Duty duty) {
         this.cluster = cluster;
@@ -55,6 +60,10 @@ final class LinkGauges {
                 "millrace_link_stopped_partitions",
                 "Partitions of a link that need an operator",
                 () -> values.stoppedPartitions());
+        register(
+                "millrace_link_uncopied_topics",
+                "Topics that a link selects and cannot copy",
+                () -> values.uncopiedTopics());
         register("millrace_link_troubles", "Troubles in the status of a link", () -> values.troubles());
         register("millrace_link_paused", "Whether a link is paused: 0 or 1", () -> values.isPaused() ? 1 : 0);
         register(
@@ -79,7 +88,13 @@ final class LinkGauges {
             // an ended link has nothing to copy, and must not look like a silent source
             var lag = hasEnded ? Lag.NONE : status.lag();
             boolean isPaused = status.state() == LinkStatus.State.PAUSED;
-            values = new Values(lag, stopped, status.troubles().size(), duty.strayRecords(), isPaused);
+            values = new Values(
+                    lag,
+                    stopped,
+                    status.uncopiedTopics().size(),
+                    status.troubles().size(),
+                    duty.strayRecords(),
+                    isPaused);
             return INTERVAL;
         });
     }

@@ -6,6 +6,7 @@ import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.metadata.image.MirroredTopic;
@@ -91,7 +92,7 @@ public final class LinkStatuses {
                 link.spec(),
                 link.source().clusterId(),
                 state,
-                link.spec().isBridge() ? findings.bridgeLag() : lag(mirrors),
+                link.spec().isBridge() ? findings.lag() : Lag.sum(lag(mirrors), lagWithoutMirror(findings)),
                 isRolledBack ? "the last promotion was rolled back: " + rollback : findings.progress(),
                 Stream.concat(findings.troubles().stream(), delayLogTrouble().stream())
                         .toList(),
@@ -124,6 +125,13 @@ public final class LinkStatuses {
         if (mirrors.stream().anyMatch(MirrorState::isPromoting)) return LinkStatus.State.PROMOTING;
         if (mirrors.stream().anyMatch(MirrorState::isRewinding)) return LinkStatus.State.REVERSING;
         return link.mode() == Link.Mode.FORWARDING ? LinkStatus.State.FORWARDING : LinkStatus.State.COPYING;
+    }
+
+    /// The lag of the selected topics that have no mirror. Older nodes do not tell whether they have looked for any.
+    private @Nullable Lag lagWithoutMirror(LinkReport.Findings findings) {
+        if (findings.troubles().stream()
+                .anyMatch(trouble -> trouble.uncopiedTopic().isPresent())) return null;
+        return image.level().includes(ClusterLevel.UNDO) ? findings.lag() : Lag.NONE;
     }
 
     /// Without a mirror, nothing says that the source has nothing to copy.

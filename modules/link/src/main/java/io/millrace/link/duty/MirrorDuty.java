@@ -14,6 +14,7 @@ import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
+import io.millrace.model.link.Lag;
 import io.millrace.model.link.MirrorState;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -144,7 +145,7 @@ final class MirrorDuty implements Duty {
                 promotion != null ? promotionObstacle : rewindObstacle,
                 Stream.concat(strays.troubles().stream(), sync.troubles().stream())
                         .toList(),
-                null);
+                sync.knowsTopics() ? Lag.NONE : null);
     }
 
     @Override

@@ -45,7 +45,8 @@ public final class MirrorTroubles {
                         "the source has no topic " + origin.topic() + " any more",
                         keep + "`millrace topic delete %s` deletes them".formatted(topic));
             case TOPIC_AUTHORIZATION_FAILED ->
-                Trouble.passing("the link's user needs permission to read " + origin.topic() + " at the source");
+                Trouble.passing("the link's user needs permission to read " + origin.topic() + " at the source")
+                        .asOmissionOf(origin.topic());
             case NONE -> Trouble.passing("the source does not name this partition");
             default -> Trouble.passing("the source answers %s for %s".formatted(code, origin.topic()));
         };

@@ -80,10 +80,10 @@ public final class LinkQueryField {
                 out.list(all, replica -> write(replica, out));
                 yield 2;
             }
-            case LinkReport.Findings(var progress, var troubles, var bridgeLag) -> {
+            case LinkReport.Findings(var progress, var troubles, var ownLag) -> {
                 out.text(progress);
                 out.list(troubles, trouble -> LinkValueCodecs.writeTrouble(out, trouble));
-                out.optional(bridgeLag, lag -> LinkValueCodecs.writeLag(out, lag));
+                out.optional(ownLag, lag -> LinkValueCodecs.writeLag(out, lag));
                 yield 3;
             }
             case LinkReport.Source source -> {

@@ -39,18 +39,19 @@ public sealed interface LinkReport {
 
     /// See [io.millrace.model.link.LinkStatus].
     ///
-    /// @param bridgeLag null unless the link is a bridge that knows its lag
+    /// @param lag what no mirror counts: the lag of a bridge, or none if the topics of the source have been
+    ///            listed. Null if it is unknown
     record Findings(
             String progress,
             List<Trouble> troubles,
-            @Nullable Lag bridgeLag) implements LinkReport {
+            @Nullable Lag lag) implements LinkReport {
 
         /// With further troubles.
         public Findings with(List<Trouble> more) {
             return new Findings(
                     progress,
                     Stream.concat(troubles.stream(), more.stream()).distinct().toList(),
-                    bridgeLag);
+                    lag);
         }
 
         public static Findings of(Trouble trouble) {

@@ -28,6 +28,7 @@ public final class LinkSync {
     private final SourceCluster source;
     private final OffsetSync offsets;
     private final Map<Part, List<Trouble>> troubles = new EnumMap<>(Part.class);
+    private boolean knowsTopics;
 
     public LinkSync(LocalCluster cluster, SourceCluster source) {
         this.cluster = cluster;
@@ -41,16 +42,18 @@ public final class LinkSync {
         var taken = SourceSnapshot.take(source, link, cluster.image());
         taken.thenAccept(reply -> noteSource(link, reply.problem()));
         return taken.then(snapshot -> {
-            var plan = new TopicPlan(link, snapshot, cluster.image());
-            var topics = note(Part.EXPORTS, new ExportSync(cluster, link, snapshot).run(source, plan.topics()))
-                    .handle(_ -> note(Part.ACLS, AclSync.run(cluster, source, link, plan, snapshot)))
-                    .handle(_ -> note(
-                            Part.TOPICS,
-                            TopicSync.run(cluster, link, plan, snapshot)
-                                    .then(found -> DeadLetterSync.run(cluster, link, snapshot)
-                                            .map(_ -> found))));
-            return topics.map(_ -> snapshot);
-        });
+                    var plan = new TopicPlan(link, snapshot, cluster.image());
+                    var topics = note(Part.EXPORTS, new ExportSync(cluster, link, snapshot).run(source, plan.topics()))
+                            .handle(_ -> note(Part.ACLS, AclSync.run(cluster, source, link, plan, snapshot)))
+                            .handle(_ -> note(
+                                    Part.TOPICS,
+                                    TopicSync.run(cluster, link, plan, snapshot)
+                                            .then(found -> DeadLetterSync.run(cluster, link, snapshot)
+                                                    .map(_ -> found))));
+                    return topics.map(_ -> snapshot);
+                })
+                .onSuccess(_ -> knowsTopics = true)
+                .onFailure(_ -> knowsTopics = false);
     }
 
     /// Copies the offsets in the topics that the source still has.
@@ -72,7 +75,8 @@ public final class LinkSync {
     private void noteSource(Link link, String failure) {
         troubles.remove(Part.SOURCE);
         if (failure.isEmpty()) return;
-        troubles.clear();
+        // whoever decides on a failover has to know which topics are missing
+        troubles.keySet().removeIf(part -> part != Part.TOPICS || link.mode() == Link.Mode.ENDED);
         var remedy = link.mode() == Link.Mode.ENDED
                 ? "if the source is switched off permanently, type `millrace link delete " + link.name() + "`"
                 : "";
@@ -82,6 +86,11 @@ public final class LinkSync {
     private Task<List<Trouble>> note(Part part, Task<List<Trouble>> outcome) {
         return outcome.onSuccess(found -> troubles.put(part, found))
                 .onFailure(failure -> troubles.put(part, List.of(Trouble.passing(failure.message()))));
+    }
+
+    /// Whether the last round has given each selected topic a mirror or a trouble.
+    public boolean knowsTopics() {
+        return knowsTopics;
     }
 
     public List<Trouble> troubles() {

@@ -12,6 +12,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
@@ -23,14 +24,20 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.Errors;
 
 /// The topics of a source, with the settings of the topics that concern a link.
 ///
 /// @param report   [LinkReport.Source#EMPTY] unless the source `hasLinks`
 /// @param hasLinks whether the source is Millrace at a feature level with links, and so can be fenced
 /// @param settings by topic
+/// @param hidden   the topics that the link names without a wildcard, and that its user may not describe
 public record SourceSnapshot(
-        SourceMetadata metadata, LinkReport.Source report, boolean hasLinks, Map<String, CopiedSettings> settings) {
+        SourceMetadata metadata,
+        LinkReport.Source report,
+        boolean hasLinks,
+        Map<String, CopiedSettings> settings,
+        List<String> hidden) {
 
     private static final int TOPICS_PER_REQUEST = 200;
 
@@ -46,8 +53,26 @@ public record SourceSnapshot(
                             .combine(
                                     () -> source.metadata(null),
                                     (results, later) -> settingsOf(results, metadata, later))
-                            .map(settings -> new SourceSnapshot(metadata, report, described.isPresent(), settings));
+                            .combine(
+                                    () -> hiddenTopics(source, link, metadata),
+                                    (settings, hidden) -> new SourceSnapshot(
+                                            metadata, report, described.isPresent(), settings, hidden));
                 }));
+    }
+
+    private static Task<List<String>> hiddenTopics(SourceCluster source, Link link, SourceMetadata listed) {
+        var patterns = link.spec().topics();
+        var absent = patterns.included().stream()
+                .filter(name -> !listed.topics().containsKey(name)
+                        && TopicNameRules.validate(name).isEmpty()
+                        && !patterns.excludes(name))
+                .toList();
+        if (absent.isEmpty() || link.mode() == Link.Mode.ENDED) return Task.of(List.of());
+        return source.metadata(absent)
+                .map(answer -> answer.topics().values().stream()
+                        .filter(topic -> topic.code() == Errors.TOPIC_AUTHORIZATION_FAILED)
+                        .map(SourceTopic::name)
+                        .toList());
     }
 
     private static List<String> relevantTopics(

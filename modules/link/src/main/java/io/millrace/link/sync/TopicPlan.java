@@ -85,6 +85,13 @@ public final class TopicPlan {
         source.settings().forEach((name, settings) -> {
             if (settings.isView()) addView(name, settings);
         });
+        for (var name : source.hidden())
+            skip(
+                    PlanItem.Kind.TOPIC,
+                    name,
+                    new Trouble(
+                            "the link's user may not describe it",
+                            "allow Read and DescribeConfigs on it at the source, or type " + exclusion(name)));
         if (topics.values().stream().anyMatch(topic -> topic.settings().hasDelays())) addDelayLog();
     }
 
@@ -113,10 +120,12 @@ public final class TopicPlan {
         var kind = isSchemas ? PlanItem.Kind.SCHEMAS : PlanItem.Kind.TOPIC;
         var name = mirror != null ? mirror.name() : mirrorName(link, topic.name());
         var origin = mirror != null ? mirror.origin() : originOf(topic);
-        var detour = mirror == null ? detour(origin) : "";
+        if (mirror == null && skipDetour(kind, topic, origin)) return;
         var obstacle = obstacle(topic, settings, mirror == null ? name : null);
-        if (!detour.isEmpty()) {
-            items.add(PlanItem.skipped(kind, topic.name(), detour));
+        if (obstacle != null && mirror == null && isCopiedByOtherLink(name, origin)) {
+            var reason = "another link copies " + name;
+            items.add(PlanItem.skipped(kind, topic.name(), reason));
+            troubles.add(new Trouble(reason, exclusion(topic.name())));
         } else if (obstacle != null) {
             skip(kind, topic.name(), obstacle);
         } else {
@@ -177,16 +186,42 @@ public final class TopicPlan {
                 && !local.name().equals(mirrorName(link, topic.name()));
     }
 
-    /// Why the records would arrive twice; empty if they would not.
-    private String detour(Mirror.Origin origin) {
-        if (origin.clusters().contains(image.clusterId())) return "its records come from this cluster";
-        if (origin.clusters().size() == 1) return "";
-        return image.links().all().stream()
+    /// Skips a topic whose records could arrive twice, and returns whether it did.
+    private boolean skipDetour(PlanItem.Kind kind, SourceTopic topic, Mirror.Origin origin) {
+        if (origin.clusters().contains(image.clusterId())) {
+            items.add(PlanItem.skipped(kind, topic.name(), "its records come from this cluster"));
+            return true;
+        }
+        if (origin.clusters().size() == 1) return false;
+        var direct = image.links().all().stream()
                 .filter(other -> other.mode() != Link.Mode.ENDED
                         && other.source().clusterId().equals(origin.clusters().getFirst()))
-                .findFirst()
-                .map(other -> "it is a mirror, and link " + other.name() + " goes to its origin")
-                .orElse("");
+                .toList();
+        if (direct.isEmpty()) return false;
+        var reason = "it is a mirror, and link " + direct.getFirst().name() + " goes to its origin";
+        // after more hops, its first name is unknown
+        var firstName = Objects.requireNonNull(source.report().mirrors().get(topic.id()))
+                .mirror()
+                .origin()
+                .topic();
+        if (kind == PlanItem.Kind.TOPIC
+                && origin.clusters().size() == 2
+                && direct.stream().allMatch(other -> other.spec().topics().overlooks(firstName)))
+            skip(
+                    kind,
+                    topic.name(),
+                    new Trouble(
+                            reason,
+                            "let that link select %s, or type %s".formatted(firstName, exclusion(topic.name()))));
+        else items.add(PlanItem.skipped(kind, topic.name(), reason));
+        return true;
+    }
+
+    private boolean isCopiedByOtherLink(String name, Mirror.Origin origin) {
+        return image.topic(name)
+                .flatMap(local -> MirroredTopic.find(image, local.id()))
+                .filter(other -> other.state().isCopying() && other.origin().equals(origin))
+                .isPresent();
     }
 
     /// @param newName null if the mirror exists
@@ -198,12 +233,17 @@ public final class TopicPlan {
         return newName == null ? null : nameObstacle(topic.name(), newName);
     }
 
-    private @Nullable Trouble nameObstacle(String sourceName, String name) {
+    /// The command after which the link does not select a topic.
+    private String exclusion(String sourceName) {
         // `link alter` replaces the whole list
         var excluded = Stream.concat(link.spec().topics().excluded().stream(), Stream.of(sourceName))
                 .collect(Collectors.joining("' '", "--exclude '", "'"));
-        var exclusion = "`millrace link alter %s %s`"
+        return "`millrace link alter %s %s`"
                 .formatted(link.name(), sourceName.equals(TopicNameRules.SCHEMAS) ? "--no-schemas" : excluded);
+    }
+
+    private @Nullable Trouble nameObstacle(String sourceName, String name) {
+        var exclusion = exclusion(sourceName);
         if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
             return new Trouble(name + " is not a valid name", exclusion);
         if (image.readableTopic(name).isEmpty()) return null;
@@ -213,8 +253,7 @@ public final class TopicPlan {
     private void addView(String sourceName, CopiedSettings settings) {
         var topic = topics.get(settings.text(ViewSettings.SOURCE));
         if (topic == null || link.spec().topics().excludes(sourceName)) {
-            if (link.spec().topics().matches(sourceName))
-                items.add(PlanItem.skipped(PlanItem.Kind.VIEW, sourceName, "its topic is not copied"));
+            if (link.spec().topics().matches(sourceName)) skipView(sourceName, settings.text(ViewSettings.SOURCE));
             return;
         }
         var localName = new Renaming(topic.origin().topic(), topic.name()).toLocal(sourceName);
@@ -231,9 +270,19 @@ public final class TopicPlan {
         }
     }
 
+    private void skipView(String view, String topic) {
+        var reason = "its topic is not copied";
+        if (link.mode() != Link.Mode.ENDED && link.spec().topics().overlooks(topic) && !mirrors.containsKey(topic))
+            skip(
+                    PlanItem.Kind.VIEW,
+                    view,
+                    new Trouble(reason, "select %s too, or type %s".formatted(topic, exclusion(view))));
+        else items.add(PlanItem.skipped(PlanItem.Kind.VIEW, view, reason));
+    }
+
     private void skip(PlanItem.Kind kind, String name, Trouble obstacle) {
         items.add(PlanItem.skipped(kind, name, obstacle.reason()));
-        troubles.add(new Trouble(name + " does not follow its source: " + obstacle.reason(), obstacle.remedy()));
+        troubles.add(obstacle.asOmissionOf(name));
     }
 
     public List<PlanItem> items() {

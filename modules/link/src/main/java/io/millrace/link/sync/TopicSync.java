@@ -104,8 +104,8 @@ final class TopicSync {
                 .map(response -> ((ControllerResponse.TopicsCreated) response)
                         .topics().stream()
                                 .filter(topic -> topic.code() != Errors.NONE)
-                                .map(topic -> Trouble.passing(
-                                        topic.name() + " does not follow its source: " + topic.message()))
+                                .map(topic -> Trouble.passing(String.valueOf(topic.message()))
+                                        .asOmissionOf(topic.name()))
                                 .toList());
     }
 }

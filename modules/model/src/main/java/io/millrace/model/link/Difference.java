@@ -24,4 +24,8 @@ public record Difference(Kind kind, String name, String reason, String remedy) {
         return new Difference(
                 Kind.UNKNOWN, "", subject + " cannot be checked: " + reason, "check again when that is fixed");
     }
+
+    public Trouble trouble() {
+        return new Trouble(reason, remedy);
+    }
 }

@@ -1,5 +1,6 @@
 package io.millrace.model.link;
 
+import java.util.Collection;
 import java.util.List;
 
 /// Selects topics or groups by name. In a pattern, `*` stands for any text and `?` for one character.
@@ -26,6 +27,18 @@ public record NamePatterns(List<String> included, List<String> excluded) {
 
     public boolean excludes(String name) {
         return excluded.stream().anyMatch(pattern -> matches(pattern, name));
+    }
+
+    /// Whether no pattern includes or excludes the name.
+    public boolean overlooks(String name) {
+        return !matches(name) && !excludes(name);
+    }
+
+    /// The included patterns that match none of these names.
+    public List<String> unmatched(Collection<String> names) {
+        return included.stream()
+                .filter(pattern -> names.stream().noneMatch(name -> matches(pattern, name)))
+                .toList();
     }
 
     /// Whether a name that begins with `prefix` may match.

@@ -140,7 +140,9 @@ class CutoverTest {
         source.createTopic("t", 1);
         source.createTopic("u", 1);
         mirror.createTopic("u", 1);
-        link.create().beginPromotion(30_000);
+        mirror.link(TestLink.NAME, source, "");
+        sites.untilEquals(List.of("u"), () -> link.status().uncopiedTopics());
+        link.beginPromotion(30_000);
         sites.until(link::status, status -> status.progress().contains("rolled back: u does not follow"));
 
         sites.ok(mirror.admin.deleteTopic("u"));
