@@ -199,6 +199,29 @@ tests:
       - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceGroupFallsBehind",alertstate="firing"})'}
       - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceGroupNearsRetention
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_retention_used_percent{job="millrace",instance="n1",group="g",topic="t"}'
+        values: '66+1x20'
+    promql_expr_test:
+      - {eval_time: 10m, expr: &alert 'count(ALERTS{alertname="MillraceGroupNearsRetention",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
+  # the count moves to another node after 80 minutes, and rises there
+  - name: MillraceRecordsDeletedUnread
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_deleted_unread_records{job="millrace",instance="n1",group="g",topic="t",partition="0"}'
+        values: '_x10 137x69'
+      - series: 'millrace_group_deleted_unread_records{job="millrace",instance="n2",group="g",topic="t",partition="0"}'
+        values: '_x80 137x9 140x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceRecordsDeletedUnread",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+      - {eval_time: 82m, expr: *alert}
+      - {eval_time: 91m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceQueueHeldUp
     interval: 1m
     input_series:

@@ -160,6 +160,25 @@ groups:
           summary: "group {{ $labels.group }} is {{ $value | humanize }} messages behind on {{ $labels.topic }}"
           action: "millrace why GROUP names the cause."
 
+      - alert: MillraceGroupNearsRetention
+        expr: max by (group, topic) (millrace_group_retention_used_percent) > 75
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the lag of group {{ $labels.group }} takes {{ $value }} % of the retention of {{ $labels.topic }}"
+          action: "At 100 % unread records are deleted. Raise the retention; `millrace why GROUP` names the cause."
+
+      - alert: MillraceRecordsDeletedUnread
+        expr: |
+          sum by (group, topic) (
+            max by (group, topic, partition) (millrace_group_deleted_unread_records)
+              - (max by (group, topic, partition) (max_over_time(millrace_group_deleted_unread_records[1h] offset 1h))
+                or max by (group, topic, partition) (millrace_group_deleted_unread_records) * 0) > 0)
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} records of {{ $labels.topic }} were deleted before group {{ $labels.group }} read them"
+          action: "Check the retention and the audit log. With backups, `millrace topic restore` brings them back."
+
       - alert: MillraceQueueHeldUp
         expr: max by (group, topic, reason) (millrace_share_stalled) > 0
         for: 2m

@@ -1,5 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.model.DeletedUnread;
+import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,6 +27,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests for one consumer group or transactional id to its coordinator, and finds that again when it has
 /// moved. Any thread may use it.
@@ -132,10 +136,15 @@ public final class CoordinatorRequests {
     /// An offset up to which a group has read.
     ///
     /// @param leaderEpoch of the record before the offset; -1 if it is unknown
-    public record Committed(long offset, String metadata, int leaderEpoch) {
+    /// @param deleted     null if the coordinator does not count them
+    public record Committed(
+            long offset,
+            String metadata,
+            int leaderEpoch,
+            @Nullable DeletedUnread deleted) {
 
         public Committed(long offset, String metadata) {
-            this(offset, metadata, -1);
+            this(offset, metadata, -1, null);
         }
     }
 
@@ -161,6 +170,7 @@ public final class CoordinatorRequests {
                                         .setPartitionIndexes(List.copyOf(topic.getValue())))
                                 .toList());
         var request = new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable);
+        PrivateTag.DELETED_UNREAD.add(request);
         var response = send(kafka, Call.of(request), CoordinatorRequests::codeOf);
         var code = codeOf(response);
         if (code != Errors.NONE) throw refusal(code, Optional.empty());
@@ -169,7 +179,11 @@ public final class CoordinatorRequests {
             for (var partition : topic.partitions()) {
                 if (partition.committedOffset() < 0) continue;
                 var metadata = Objects.requireNonNullElse(partition.metadata(), "");
-                var offset = new Committed(partition.committedOffset(), metadata, partition.committedLeaderEpoch());
+                var offset = new Committed(
+                        partition.committedOffset(),
+                        metadata,
+                        partition.committedLeaderEpoch(),
+                        DeletedUnreadField.read(partition).orElse(null));
                 committed.computeIfAbsent(topic.name(), _ -> new TreeMap<>()).put(partition.partitionIndex(), offset);
             }
         }

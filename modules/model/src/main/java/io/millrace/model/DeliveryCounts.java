@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///                 or it is not known
 /// @param stall    null if nothing holds the group up
 /// @param ignoredHeaders those that the leader has seen lately
+/// @param deleted  null if the leader runs a release that does not count them
 public record DeliveryCounts(
         long ready,
         long inFlight,
@@ -21,15 +22,21 @@ public record DeliveryCounts(
         long failed,
         long oldestMs,
         @Nullable DeliveryStall stall,
-        List<IgnoredHeader> ignoredHeaders) {
+        List<IgnoredHeader> ignoredHeaders,
+        @Nullable DeletedUnread deleted) {
     public static final long NO_TIME = -1;
 
     /// Of a partition without unfinished records.
     public static final DeliveryCounts NONE = new DeliveryCounts(0, 0, 0, 0, NO_TIME, null);
 
-    /// Without ignored headers.
+    /// Without ignored headers and deleted records.
     public DeliveryCounts(
             long ready, long inFlight, long retrying, long failed, long oldestMs, @Nullable DeliveryStall stall) {
-        this(ready, inFlight, retrying, failed, oldestMs, stall, List.of());
+        this(ready, inFlight, retrying, failed, oldestMs, stall, List.of(), DeletedUnread.NONE);
+    }
+
+    /// Of a partition that has no unfinished records left.
+    public static DeliveryCounts ofEmpty(DeletedUnread deleted) {
+        return new DeliveryCounts(0, 0, 0, 0, NO_TIME, null, List.of(), deleted);
     }
 }

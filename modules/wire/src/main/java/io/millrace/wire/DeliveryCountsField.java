@@ -58,6 +58,7 @@ public final class DeliveryCountsField {
         PrivateTag.DELIVERY_COUNTS.add(content.array(), partition);
         var headers = counts.ignoredHeaders().stream().map(IgnoredHeader::label).collect(Collectors.joining(","));
         if (!headers.isEmpty()) PrivateTag.IGNORED_HEADERS.add(headers.getBytes(UTF_8), partition);
+        if (counts.deleted() != null) DeletedUnreadField.with(counts.deleted(), partition);
     }
 
     /// Empty if the partition has an error, or the node does not know the field.
@@ -71,7 +72,8 @@ public final class DeliveryCountsField {
                         content.getLong(),
                         content.getLong(),
                         DeliveryStall.ofLabel(UTF_8.decode(content).toString()).orElse(null),
-                        ignoredHeaders(partition)));
+                        ignoredHeaders(partition),
+                        DeletedUnreadField.read(partition).orElse(null)));
     }
 
     private static List<IgnoredHeader> ignoredHeaders(DescribeShareGroupOffsetsResponsePartition partition) {

@@ -3,6 +3,7 @@ package io.millrace.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -42,6 +43,7 @@ public enum PrivateTag {
     OWN_OFFSET(20_024),
     GENERATION(20_043),
     OTHER_READERS(20_050),
+    DELETED_UNREAD(20_095),
     /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.
     READERS_OF(20_082),
 
@@ -127,9 +129,10 @@ public enum PrivateTag {
         return number;
     }
 
-    /// Adds the field, and returns `message`. Several fields must be added in the order of their numbers.
+    /// Adds the field, and returns `message`.
     public <M extends Message> M add(byte[] contents, M message) {
         message.unknownTaggedFields().add(new RawTaggedField(number, contents));
+        message.unknownTaggedFields().sort(Comparator.comparingInt(RawTaggedField::tag));
         return message;
     }
 

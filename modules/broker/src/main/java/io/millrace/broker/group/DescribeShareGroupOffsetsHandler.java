@@ -16,6 +16,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -193,7 +194,8 @@ public final class DescribeShareGroupOffsetsHandler
         boolean isCounted = state.completeCount() != ShareState.UNKNOWN_COUNT;
         // a new leader may not know yet how far the partition was committed
         long remaining = Math.max(0, end.offset() - state.startOffset() - state.completeCount());
-        SkippedEndField.with(state.skippedEnd(), partition)
+        DeletedUnreadField.with(state.progress().deleted(), partition);
+        SkippedEndField.with(state.progress().skippedEnd(), partition)
                 .setStartOffset(state.startOffset())
                 .setLeaderEpoch(state.leaderEpoch())
                 .setLag(isCounted ? remaining : UNKNOWN_LAG);

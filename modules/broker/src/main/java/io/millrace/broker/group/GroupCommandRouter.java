@@ -2,6 +2,7 @@ package io.millrace.broker.group;
 
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
@@ -42,6 +43,9 @@ interface GroupCommandRouter {
                                 : submit(caller, group, token -> command.apply(token, group)))
                         .map(response -> toResult.apply(group, response)));
     }
+
+    /// A consumer has got these offsets, and will go on from them.
+    default void onOffsetsFetched(Shard caller, String group, List<FetchedOffset> offsets) {}
 
     /// Submits a command to every group coordinator shard of this node.
     Promise<List<GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command);

@@ -10,6 +10,7 @@ import io.millrace.coordinator.group.state.GroupRecord.OffsetPending;
 import io.millrace.coordinator.group.state.GroupRecord.TransactionEnded;
 import io.millrace.coordinator.group.state.GroupRecordTimes;
 import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
@@ -62,6 +63,7 @@ public final class GroupCoordinator
     private final PerShard<BrokerClients> clients;
     private final ConsumerRetention consumerRetention;
     private final GroupHistory history;
+    private final LogStartReports logStarts;
 
     /// @param shareStates the state of share groups
     public GroupCoordinator(
@@ -71,18 +73,11 @@ public final class GroupCoordinator
         this.history = new GroupHistory(context.clock());
         var kind = new Kind(history, config, fileTasks, shareStates, partitionEnds());
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
+        this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
         var measuredOnNode = new AtomicInteger();
         this.lagMonitors = new PerShard<>(
                 shards,
-                shard -> new GroupLagMonitor(
-                        shards,
-                        shard,
-                        fileTasks,
-                        partitionStarts(),
-                        partitionEnds(),
-                        context.clock(),
-                        context.metrics(),
-                        measuredOnNode));
+                shard -> new GroupLagMonitor(shards, shard, context, logStarts, partitionEnds(), measuredOnNode));
         this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard));
         for (var shard : shards.all()) shard.loop().execute(() -> scheduleLagMeasurement(shard));
         this.consumerRetention =
@@ -143,6 +138,11 @@ public final class GroupCoordinator
     }
 
     @Override
+    public void onOffsetsFetched(Shard caller, String group, List<FetchedOffset> offsets) {
+        logStarts.onOffsetsFetched(caller, group, offsets);
+    }
+
+    @Override
     public Promise<List<GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command) {
         return coordinators.submitToAll(caller, command);
     }
@@ -182,8 +182,8 @@ public final class GroupCoordinator
                         if (lagMonitors.of(shard).mayMeasure(id))
                             groups.forEachOffset(
                                     id,
-                                    (group, topic, partition, offset) ->
-                                            reader.onOffset(group, topic, partition, offset.offset(), 0));
+                                    (group, topic, partition, offset) -> reader.onOffset(
+                                            group, topic, partition, offset.offset(), 0, offset.deleted()));
                     });
             }
             lagMonitors.of(shard).startRound(sources);

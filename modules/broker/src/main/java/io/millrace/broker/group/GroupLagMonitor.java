@@ -1,14 +1,18 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.group.PartitionLag.Measurement;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.read.BatchTimeLookup;
 import io.millrace.model.Clock;
+import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.TimeResult;
 import io.millrace.request.FileTaskRunner;
@@ -37,6 +41,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The leaders of partitions without a replica on this node are asked for their bounds. For these partitions the
 /// lag in seconds is 0.
+///
+/// It also exports how near a group is to losing records ([RetentionGauges]), and sends the [LogStartReports].
 ///
 /// # Limits
 ///
@@ -74,12 +80,14 @@ final class GroupLagMonitor {
     interface OffsetReader {
 
         /// @param finished how many records from `offset` on a share group has finished
-        void onOffset(String group, String topic, int partition, long offset, int finished);
+        void onOffset(String group, String topic, int partition, long offset, int finished, DeletedUnread deleted);
     }
 
     private final Shards shards;
     private final Shard shard;
     private final FileTaskRunner fileTasks;
+    private final ShardContext context;
+    private final LogStartReports logStarts;
     private final PartitionEnds starts;
     private final PartitionEnds ends;
     private final Clock clock;
@@ -106,25 +114,24 @@ final class GroupLagMonitor {
     private long skipped;
     private boolean hasWarned;
 
-    /// @param starts         the first offsets of partitions on other nodes
     /// @param ends           the ends of partitions on other nodes
     /// @param measuredOnNode how many offsets and sums have gauges; shared by all loops
     GroupLagMonitor(
             Shards shards,
             Shard shard,
-            FileTaskRunner fileTasks,
-            PartitionEnds starts,
+            ShardContext context,
+            LogStartReports logStarts,
             PartitionEnds ends,
-            Clock clock,
-            Metrics metrics,
             AtomicInteger measuredOnNode) {
         this.shards = shards;
         this.shard = shard;
-        this.fileTasks = fileTasks;
-        this.starts = starts;
+        this.context = context;
+        this.fileTasks = FileTaskRunner.of(context);
+        this.logStarts = logStarts;
+        this.starts = logStarts.starts();
         this.ends = ends;
-        this.clock = clock;
-        this.metrics = metrics;
+        this.clock = context.clock();
+        this.metrics = context.metrics();
         this.measuredOnNode = measuredOnNode;
     }
 
@@ -161,7 +168,8 @@ final class GroupLagMonitor {
         measured.thenAccept(_ -> Shards.execute(shard, () -> readSlice(sources)));
     }
 
-    private void onOffset(String group, String topic, int partition, long committedOffset, int finished) {
+    private void onOffset(
+            String group, String topic, int partition, long committedOffset, int finished, DeletedUnread deleted) {
         sliceSize++;
         var existing = shard.image().readableTopic(topic);
         if (existing.isEmpty() || existing.get().partition(partition).isEmpty()) return;
@@ -180,7 +188,7 @@ final class GroupLagMonitor {
             lags.put(key, lag);
             countsByGroup.merge(group, 1, Integer::sum);
         }
-        lag.onCommittedOffset(round, sourceId, committedOffset, finished);
+        lag.onCommittedOffset(round, sourceId, committedOffset, finished, deleted);
     }
 
     private boolean tryReserveGauge(int limit) {
@@ -217,12 +225,34 @@ final class GroupLagMonitor {
                 .flatMap(this::askLeaders)
                 .thenAccept(measured -> {
                     measured.forEach(PartitionLag::onMeasured);
+                    reportLogStarts();
                     for (var lag : exported()) {
                         if (lag.needsTimestamp()) awaitingTimestamp.add(lag);
                         else awaitingTimestamp.remove(lag);
                     }
                     updateTimestamps();
                 });
+    }
+
+    private void reportLogStarts() {
+        var byGroup = new LinkedHashMap<String, List<GroupCommand.LogStart>>();
+        for (var lag : lags.values())
+            lag.changedLogStart()
+                    .ifPresent(start -> byGroup.computeIfAbsent(lag.key().group(), _ -> new ArrayList<>())
+                            .add(start));
+        byGroup.forEach((group, changed) -> logStarts.send(shard, group, changed));
+    }
+
+    private void updateRetention(long nowMs) {
+        var image = shard.image();
+        var configs = new HashMap<String, LogConfig>();
+        for (var lag : lags.values())
+            image.topic(lag.topicId())
+                    .ifPresent(topic -> lag.updateRetention(
+                            configs.computeIfAbsent(
+                                    topic.name(),
+                                    name -> LogConfig.from(context.topicValues().apply(image, name))),
+                            nowMs));
     }
 
     /// Adds the lag in partitions that are not on this node.
@@ -241,7 +271,7 @@ final class GroupLagMonitor {
                         var start = found.getFirst().get(id);
                         var end = found.getLast().get(id);
                         if (start != null && end != null && start.code() == Errors.NONE && end.code() == Errors.NONE)
-                            all.put(lag, lag.measure(start.offset(), end.offset()));
+                            all.put(lag, lag.measure(start.offset(), end.offset(), 0));
                         else all.put(lag, lag.measurement()); // until the leader answers
                     });
                     return all;
@@ -257,7 +287,8 @@ final class GroupLagMonitor {
     private static Measurement measureLag(Shard owner, PartitionLag lag) {
         var partition = owner.replica(lag.topicId(), lag.partition());
         if (partition == null) return Measurement.NO_LAG;
-        return lag.measure(partition.logStartOffset(), partition.highWatermark());
+        long bytes = Math.max(partition.sizeBytes(), partition.tiers().remote().bytes());
+        return lag.measure(partition.logStartOffset(), partition.highWatermark(), bytes);
     }
 
     private void updateTimestamps() {
@@ -271,6 +302,7 @@ final class GroupLagMonitor {
             });
             long nowMs = clock.wallMs();
             exported().forEach(lag -> lag.updateSeconds(nowMs));
+            updateRetention(nowMs);
             isRoundRunning = false;
         });
     }

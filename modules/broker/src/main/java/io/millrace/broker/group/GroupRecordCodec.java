@@ -13,17 +13,22 @@ import io.millrace.coordinator.group.state.GroupRecord.StoredMember;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.ShareGroupRecord;
 import io.millrace.coordinator.group.state.StreamsGroupRecord;
+import io.millrace.model.DeletedUnread;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
+import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes and decodes the records of `__consumer_offsets`, byte for byte as Kafka writes them.
+/// Encodes and decodes the records of `__consumer_offsets`, byte for byte as Kafka writes them, but for the
+/// [DeletedUnreadField].
 ///
 /// A key starts with its type: 0 and 1 for a committed offset, 2 for a classic group, others as listed in
 /// [ConsumerGroupRecordCodec], [ShareGroupRecordCodec] and [StreamsGroupRecordCodec]. A value starts with its
@@ -117,13 +122,12 @@ final class GroupRecordCodec {
                 .compactString(offset.metadata())
                 .int64(offset.commitTimeMs());
         var id = offset.topicId();
-        if (id.equals(Uuid.ZERO_UUID)) return out.varint(0).toBuffer();
-        return out.varint(1)
-                .varint(TOPIC_ID_TAG)
-                .varint(2 * Long.BYTES)
-                .int64(id.getMostSignificantBits())
-                .int64(id.getLeastSignificantBits())
-                .toBuffer();
+        boolean hasId = !id.equals(Uuid.ZERO_UUID);
+        boolean hasDeleted = !offset.deleted().equals(DeletedUnread.NONE);
+        out.varint((hasId ? 1 : 0) + (hasDeleted ? 1 : 0));
+        if (hasId) out.varint(TOPIC_ID_TAG).varint(2 * Long.BYTES).uuid(id);
+        if (hasDeleted) out.tag(PrivateTag.DELETED_UNREAD.number(), DeletedUnreadField.toBytes(offset.deleted()));
+        return out.toBuffer();
     }
 
     private static GroupRecord offset(KafkaFieldReader key, @Nullable ByteBuffer value) {
@@ -143,22 +147,11 @@ final class GroupRecordCodec {
         var metadata = in.string(compact);
         long commitTimeMs = in.int64();
         long expireTimeMs = version == OFFSET_VALUE_VERSION_WITH_EXPIRATION ? in.int64() : -1;
-        var topicId = compact ? topicId(in) : Uuid.ZERO_UUID;
-        return new CommittedOffset(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId);
-    }
-
-    private static Uuid topicId(KafkaFieldReader in) {
-        var id = Uuid.ZERO_UUID;
-        for (int tags = in.varint(); tags > 0; tags--) {
-            int tag = in.varint();
-            int size = in.varint();
-            if (tag == TOPIC_ID_TAG && size == 2 * Long.BYTES) {
-                id = in.uuid();
-            } else {
-                in.skip(size);
-            }
-        }
-        return id;
+        Map<Integer, ByteBuffer> tags = compact ? in.tags() : Map.of();
+        var id = tags.get(TOPIC_ID_TAG);
+        var topicId = id != null && id.remaining() == 2 * Long.BYTES ? new KafkaFieldReader(id).uuid() : Uuid.ZERO_UUID;
+        return new CommittedOffset(
+                offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, DeletedUnreadField.read(tags));
     }
 
     private static ByteBuffer groupValue(GroupStored stored) {

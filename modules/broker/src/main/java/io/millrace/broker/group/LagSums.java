@@ -31,7 +31,7 @@ final class LagSums {
         void exportAs(PartitionLag lag) {
             if (!isComplete && records < lag.measurement().records()) return;
             lag.takeAgeFrom(worst);
-            lag.onMeasured(new Measurement(inWorst.firstUncommitted(), records));
+            lag.onMeasured(new Measurement(inWorst.firstUncommitted(), records, inWorst.log(), 0));
         }
     }
 
@@ -65,7 +65,7 @@ final class LagSums {
         var end = ends.get(offset.partition());
         if (start == null || end == null || start.code() != Errors.NONE || end.code() != Errors.NONE)
             return new Sum(0, offset.partition(), Measurement.NO_LAG, false);
-        var lag = Measurement.of(offset.committed(), offset.finished(), start.offset(), end.offset());
+        var lag = Measurement.of(offset.committed(), offset.finished(), start.offset(), end.offset(), 0);
         return new Sum(lag.records(), offset.partition(), lag, true);
     }
 

@@ -14,7 +14,9 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.OwnOffsetField;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -105,7 +107,11 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
                         context.shard(),
                         group.groupId(),
                         token -> new FetchOffsets(token, group.groupId(), member, topics))
-                .map(result -> response(context, image, group, format, result))
+                .map(result -> {
+                    if (topics != null && result instanceof OffsetsFetched found)
+                        groups.onOffsetsFetched(context.shard(), group.groupId(), found.partitions());
+                    return response(context, image, group, format, result);
+                })
                 .flatMap(response ->
                         topics == null ? Promise.completed(response) : firstOffsets.fillIn(context, response));
     }
@@ -206,6 +212,8 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
             RequestContext context, FetchedOffset fetched, OffsetFetchRequestData request) {
         if (!request.requireStable() || !fetched.isPending()) {
             var partition = partition(fetched.partition(), fetched.offset());
+            if (fetched.offset() != null && PrivateTag.DELETED_UNREAD.isIn(request))
+                DeletedUnreadField.with(fetched.offset().deleted(), partition);
             boolean isOwn = partition.committedLeaderEpoch() != CommittedOffset.COPIED;
             return OwnOffsetField.with(isOwn && OwnOffsetField.isIn(request), partition)
                     .setCommittedLeaderEpoch(

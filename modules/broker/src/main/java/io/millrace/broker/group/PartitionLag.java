@@ -1,8 +1,14 @@
 package io.millrace.broker.group;
 
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.log.config.LogConfig;
 import io.millrace.model.ConsumerLag;
+import io.millrace.model.DeletedUnread;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.Metrics;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 
@@ -24,7 +30,7 @@ final class PartitionLag {
             return new Key(group, "", -1);
         }
 
-        private String[] labels() {
+        String[] labels() {
             return new String[] {
                 "group", group, "topic", topic, "partition", partition < 0 ? "" : Integer.toString(partition)
             };
@@ -35,24 +41,31 @@ final class PartitionLag {
     ///
     /// @param firstUncommitted the first offset that the group has not committed
     /// @param records          the number of offsets from there to the high watermark, without finished ones
-    record Measurement(long firstUncommitted, long records) {
+    /// @param log              from its start to the high watermark
+    /// @param logBytes         its size; 0 without a replica on this node
+    record Measurement(long firstUncommitted, long records, OffsetRange log, long logBytes) {
 
-        static final Measurement NO_LAG = new Measurement(NO_OFFSET, 0);
+        static final Measurement NO_LAG = new Measurement(NO_OFFSET, 0, new OffsetRange(0, 0), 0);
 
-        static Measurement of(long committedOffset, int finished, long logStart, long highWatermark) {
+        static Measurement of(long committedOffset, int finished, long logStart, long highWatermark, long logBytes) {
             long unfinished = highWatermark - committedOffset - finished;
             return new Measurement(
-                    Math.max(committedOffset, logStart), ConsumerLag.ofUnfinished(unfinished, logStart, highWatermark));
+                    Math.max(committedOffset, logStart),
+                    ConsumerLag.ofUnfinished(unfinished, logStart, highWatermark),
+                    new OffsetRange(logStart, Math.max(logStart, highWatermark)),
+                    logBytes);
         }
     }
 
     private final Key key;
+    private final RetentionGauges retention;
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong seconds = new AtomicLong();
     private Uuid topicId = Uuid.ZERO_UUID;
     private int partition;
     private long committedOffset;
     private int finished;
+    private DeletedUnread deleted = DeletedUnread.NONE;
     private long lastRound;
     private Measurement measurement = Measurement.NO_LAG;
 
@@ -63,6 +76,7 @@ final class PartitionLag {
 
     PartitionLag(Key key, Metrics metrics) {
         this.key = key;
+        this.retention = new RetentionGauges(metrics, key);
         this.partition = key.partition();
         metrics.gauge(RECORDS, "Records a group has not committed yet." + LIMIT_HELP, records::get, key.labels());
         metrics.gauge(
@@ -76,6 +90,7 @@ final class PartitionLag {
     void removeGauges(Metrics metrics) {
         metrics.remove(RECORDS, key.labels());
         metrics.remove(SECONDS, key.labels());
+        retention.remove();
     }
 
     Key key() {
@@ -91,8 +106,8 @@ final class PartitionLag {
     }
 
     /// The lag in a partition with these bounds.
-    Measurement measure(long logStart, long highWatermark) {
-        return Measurement.of(committedOffset, finished, logStart, highWatermark);
+    Measurement measure(long logStart, long highWatermark, long logBytes) {
+        return Measurement.of(committedOffset, finished, logStart, highWatermark, logBytes);
     }
 
     Measurement measurement() {
@@ -100,11 +115,12 @@ final class PartitionLag {
     }
 
     /// Stores the committed offset that round `round` has found.
-    void onCommittedOffset(long round, Uuid topicId, long offset, int finished) {
+    void onCommittedOffset(long round, Uuid topicId, long offset, int finished, DeletedUnread deleted) {
         lastRound = round;
         this.topicId = topicId;
         committedOffset = offset;
         this.finished = finished;
+        this.deleted = deleted;
     }
 
     /// Chooses the partition in which the age of a sum is looked up.
@@ -142,5 +158,19 @@ final class PartitionLag {
             timestampOffset = NO_OFFSET;
         }
         seconds.set(timestampMs == NO_TIMESTAMP ? 0 : Math.max(0, (nowMs - timestampMs) / 1000));
+    }
+
+    /// The start of the log, if it changes how many records the group has lost.
+    Optional<GroupCommand.LogStart> changedLogStart() {
+        long start = measurement.log().first();
+        return !measurement.equals(Measurement.NO_LAG) && deleted.isOutdatedBy(start, committedOffset)
+                ? Optional.of(new GroupCommand.LogStart(key.topic(), partition, start))
+                : Optional.empty();
+    }
+
+    /// Called after [#updateSeconds].
+    void updateRetention(LogConfig config, long nowMs) {
+        retention.setDeleted(deleted.count(committedOffset));
+        retention.setUsage(measurement, TimeUnit.SECONDS.toMillis(seconds.get()), config, nowMs);
     }
 }

@@ -61,7 +61,12 @@ final class ShareGroupProgress {
                 .ifPresent(topic -> {
                     int complete = Math.max(0, state.completeCount());
                     reader.onOffset(
-                            partition.group(), topic.name(), partition.partition(), state.startOffset(), complete);
+                            partition.group(),
+                            topic.name(),
+                            partition.partition(),
+                            state.startOffset(),
+                            complete,
+                            state.progress().deleted());
                 }));
     }
 }

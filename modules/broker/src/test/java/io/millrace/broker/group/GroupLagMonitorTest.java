@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.log.EpochEnd;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
@@ -13,6 +15,7 @@ import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -20,7 +23,6 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.RemoteReader;
 import io.millrace.replica.TimeResult;
-import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GroupLagMonitorTest {
 
     private static final String RECORDS = "millrace_group_lag_records";
+    private static final String USED = "millrace_group_retention_used_percent";
     private static final String SECONDS = "millrace_group_lag_seconds";
 
     @TempDir
@@ -60,6 +63,8 @@ class GroupLagMonitorTest {
     /// How many records after its offset each group has finished.
     private int finished;
 
+    private DeletedUnread deleted = DeletedUnread.NONE;
+
     /// The committed offsets of each group in `orders`, by partition.
     private final Map<String, Map<Integer, Long>> committed = new LinkedHashMap<>();
 
@@ -69,13 +74,14 @@ class GroupLagMonitorTest {
         lag = new GroupLagMonitor(
                 fixture.shards,
                 fixture.shard(0),
-                FileTaskRunner.of(fixture.shardContext),
-                (_, partitions) ->
-                        Promise.completed(partitions.stream().collect(Collectors.toMap(id -> id, _ -> startElsewhere))),
+                fixture.shardContext,
+                new LogStartReports(
+                        new InMemoryGroupCoordinator(),
+                        (_, partitions) -> Promise.completed(
+                                partitions.stream().collect(Collectors.toMap(id -> id, _ -> startElsewhere))),
+                        fixture.clock),
                 (_, partitions) ->
                         Promise.completed(partitions.stream().collect(Collectors.toMap(id -> id, _ -> endElsewhere))),
-                fixture.clock,
-                fixture.metrics,
                 new AtomicInteger());
     }
 
@@ -84,8 +90,8 @@ class GroupLagMonitorTest {
     }
 
     private void startRound(String topic) {
-        GroupLagMonitor.Source source = reader -> committed.forEach((group, offsets) ->
-                offsets.forEach((partition, offset) -> reader.onOffset(group, topic, partition, offset, finished)));
+        GroupLagMonitor.Source source = reader -> committed.forEach((group, offsets) -> offsets.forEach(
+                (partition, offset) -> reader.onOffset(group, topic, partition, offset, finished, deleted)));
         lag.startRound(List.of(source));
     }
 
@@ -147,6 +153,49 @@ class GroupLagMonitorTest {
         endElsewhere = new PartitionEnds.End(Errors.NONE, 10);
         runRound();
         assertEquals(2, records("g", 0), "deleted records do not count");
+    }
+
+    @Test
+    void theLagIsComparedWithTheRetentionByTimeAndBySize() {
+        fixture.createOrders(1);
+        setOfTopic("retention.ms", "10000");
+        fixture.append(0, 10, 10);
+        commit("g", 0, 1);
+        deleted = new DeletedUnread(7, 0, 1);
+        fixture.clock.advance(2_000);
+        runRound();
+        assertEquals(20, value(USED, "g", 0));
+        assertEquals(7, value("millrace_group_deleted_unread_records", "g", 0));
+
+        setOfTopic("retention.bytes", Long.toString(fixture.orders(0).sizeBytes() / 2));
+        runRound();
+        assertEquals(100, value(USED, "g", 0));
+
+        setOfTopic("cleanup.policy", "compact");
+        runRound();
+        assertEquals(0, value(USED, "g", 0));
+    }
+
+    @Test
+    void withoutAReplicaTheRetentionIsComparedWithTheTimeThatRecordsWereSeenWaiting() {
+        fixture.applyRecords(
+                new TopicCreated(BrokerFixture.ORDERS, "orders"),
+                new PartitionCreated(
+                        BrokerFixture.ORDERS, 0, PartitionState.ofReplicas(List.of(BrokerFixture.NODE + 1))));
+        setOfTopic("retention.ms", "10000");
+        endElsewhere = new PartitionEnds.End(Errors.NONE, 10);
+        commit("g", 0, 3);
+        runRound();
+
+        fixture.clock.advance(8_000);
+        commit("g", 0, 9);
+        runRound();
+
+        assertEquals(80, value(USED, "g", 0));
+    }
+
+    private void setOfTopic(String name, String value) {
+        fixture.applyRecords(new ConfigSet(ConfigResource.topic("orders"), name, value));
     }
 
     /// Members of a share group finish records in any order.

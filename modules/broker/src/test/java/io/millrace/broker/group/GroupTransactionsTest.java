@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
@@ -182,6 +183,20 @@ class GroupTransactionsTest {
         endTransaction(PRODUCER, false);
         assertEquals("5", position(true));
         takeOver();
+        assertEquals("5", position(true));
+    }
+
+    @Test
+    void aDeletionOfUnreadRecordsDoesNotSupersedeTheOffsetOfATransaction() {
+        commit(1);
+        commitWith(PRODUCER, 5);
+        fixture.runAll();
+
+        new LogStartReports(groups, FirstOffsetsTest.NO_LOOKUPS, fixture.clock)
+                .send(fixture.shard(0), GROUP, List.of(new GroupCommand.LogStart("orders", 0, 3)));
+        fixture.runAll();
+        endTransaction(PRODUCER, true);
+
         assertEquals("5", position(true));
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.broker.group;
 
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
@@ -52,7 +54,7 @@ final class InMemoryStartOffsets implements ShareStateStore {
                                     starts.getOrDefault(partition, -1L),
                                     6,
                                     3,
-                                    skippedEnds.getOrDefault(partition, 0L),
+                                    new Progress(OffsetSet.EMPTY, skippedEnds.getOrDefault(partition, 0L)),
                                     0,
                                     RecordLock.NONE)
                             : new SummaryResult.Refused(refusal));

@@ -13,6 +13,8 @@ import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.state.GroupResponse.Committed;
 import io.millrace.coordinator.group.state.GroupResponse.Done;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ConfigResource;
@@ -110,7 +112,13 @@ class ConsumerRetentionTest {
             for (var partition : partitions)
                 results.put(
                         partition,
-                        new SummaryResult.Found(shareStart, 0, 0, hasSkipped ? shareStart : 0, 0, RecordLock.NONE));
+                        new SummaryResult.Found(
+                                shareStart,
+                                0,
+                                0,
+                                new Progress(OffsetSet.EMPTY, hasSkipped ? shareStart : 0),
+                                0,
+                                RecordLock.NONE));
             return Promise.completed(results);
         }
 

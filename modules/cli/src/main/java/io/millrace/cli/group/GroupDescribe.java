@@ -11,6 +11,7 @@ import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Command;
             "  \"members\":[{\"member\",\"instance\",\"client\",\"host\",\"epoch\",\"partitions\":[{\"topic\",\"partition\"}],",
             "    \"target\":[{\"topic\",\"partition\"}]}],",
             "  \"offsets\":[{\"topic\",\"partition\",\"committed\",\"leaderEpoch\",\"metadata\",\"start\",\"end\",",
-            "    \"stableEnd\",\"lag\",\"member\"}]}; can be read by reset-offsets --from-file.",
+            "    \"stableEnd\",\"lag\",\"deletedUnread\",\"member\"}]}; can be read by reset-offsets --from-file.",
             "A streams group also has \"missingTopics\":[] and",
             "  \"tasks\":[{\"member\",\"process\",\"active\":[],\"standby\":[],\"warmup\":[]}]."
         })
@@ -55,6 +56,10 @@ final class GroupDescribe extends SingleGroupCommand {
         out().println("coordinator  " + coordination.node());
         out().println("lag          "
                 + GroupLag.total(lags).map(String::valueOf).orElse("-"));
+        long deleted = lags.stream()
+                .mapToLong(lag -> Objects.requireNonNullElse(lag.deletedUnread(), 0L))
+                .sum();
+        if (deleted > 0) out().println("lost         " + CountFormat.format(deleted, "record") + " deleted unread");
         description.missingTopics().forEach(topic -> out().println("missing      topic " + topic));
         StallOutput.lines(stalls).forEach(out()::println);
         if (!description.members().isEmpty()) {
@@ -114,6 +119,7 @@ final class GroupDescribe extends SingleGroupCommand {
         json.put("end", lag.end());
         json.put("stableEnd", lag.stableEnd());
         json.put("lag", lag.records());
+        json.put("deletedUnread", lag.deletedUnread());
         json.put("member", members.onlyReader(lag.partition()));
         return json;
     }

@@ -24,8 +24,8 @@ import picocli.CommandLine.Command;
             "A question mark stands for a figure that you may not see, or that a node does not tell.",
             "JSON: as of queue list, and {\"deadLetterTopic\",\"settings\":{\"retries\",\"backoffMs\",\"maxBackoffMs\",",
             "  \"order\",\"priority\",\"lockMs\",\"ttlMs\",\"delayMs\",\"keepDeadMs\"},\"workers\":[{\"member\",\"client\",",
-            "  \"host\"}],\"partitions\":[{\"topic\",\"partition\",\"ready\",\"inFlight\",\"retrying\",\"oldestAgeMs\"}],",
-            "  \"ignoredHeaders\":[{\"reason\",\"cause\",\"advice\"}]}"
+            "  \"host\"}],\"partitions\":[{\"topic\",\"partition\",\"ready\",\"inFlight\",\"retrying\",\"oldestAgeMs\",",
+            "  \"deletedUnread\"}],\"ignoredHeaders\":[{\"reason\",\"cause\",\"advice\"}]}"
         })
 final class QueueDescribe extends QueueCommand {
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Every share group is a queue. A question mark stands for a figure that is unknown.",
-            "JSON: {\"queues\":[{\"name\",\"topics\",\"ready\",\"inFlight\",\"retrying\",\"delayed\",\"dead\",",
+            "JSON: {\"queues\":[{\"name\",\"topics\",\"ready\",\"inFlight\",\"retrying\",\"delayed\",\"dead\",\"deletedUnread\",",
             "  \"oldestAgeMs\",\"workerCount\",\"stalls\"}],\"silentNodes\"}"
         })
 final class QueueList extends AdminCommand {

@@ -40,6 +40,7 @@ final class QueueText {
                 line("retrying", counts.retrying()),
                 line("delayed", counts.delayed()),
                 line("dead", counts.dead()),
+                line("lost", counts.deletedUnread() == null ? null : counts.deletedUnread() + " deleted unread"),
                 line("oldest", oldest(counts, nowMs)));
     }
 

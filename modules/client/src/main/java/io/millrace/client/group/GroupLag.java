@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param end       the high watermark
 /// @param stableEnd where `read_committed` consumers stop while a transaction is open
 /// @param records   the lag, as [ConsumerLag] defines it
+/// @param deletedUnread see [io.millrace.model.DeletedUnread]
 public record GroupLag(
         TopicPartition partition,
         @Nullable OffsetAndMetadata committed,
@@ -34,7 +35,8 @@ public record GroupLag(
         @Nullable Long start,
         @Nullable Long end,
         @Nullable Long stableEnd,
-        @Nullable Long records) {
+        @Nullable Long records,
+        @Nullable Long deletedUnread) {
 
     /// The lag in the partitions in which the group has an offset or a member, in their order.
     public static List<GroupLag> read(
@@ -58,12 +60,17 @@ public record GroupLag(
         var lags = new ArrayList<GroupLag>();
         for (var each : partitions) {
             var position = positions.get(each);
-            var unfinished = offsets.unfinished().get(each);
+            var progress = offsets.progress().get(each);
+            var unfinished = progress == null ? null : progress.lag().orElse(null);
             Long records = null;
             if (unfinished != null && ends.containsKey(each))
                 records = ConsumerLag.ofUnfinished(unfinished, bounds.startOffset(each), bounds.endOffset(each));
             else if (position != null && !offsets.isShared())
                 records = bounds.lag(each, position).orElse(null);
+
+            Long deleted = progress == null || !ends.containsKey(each)
+                    ? null
+                    : progress.deletedUnread(bounds.startOffset(each), bounds.endOffset(each));
             lags.add(new GroupLag(
                     each,
                     offsets.committed().get(each),
@@ -71,7 +78,8 @@ public record GroupLag(
                     starts.get(each),
                     ends.get(each),
                     stableEnds.get(each),
-                    records));
+                    records,
+                    deleted));
         }
         return lags;
     }

@@ -28,12 +28,12 @@ import org.apache.kafka.common.protocol.Errors;
 /// The offsets of a group of any kind, and the plans that change them.
 ///
 /// @param committed  a share group has finished all records before them
-/// @param unfinished how many later offsets a share group has not finished, where that is known
+/// @param progress   all that the coordinator has reported
 public record GroupOffsets(
         String group,
         boolean isShared,
         SortedMap<TopicPartition, OffsetAndMetadata> committed,
-        Map<TopicPartition, Long> unfinished) {
+        Map<TopicPartition, ShareGroupRequests.Progress> progress) {
 
     /// Asks the coordinator, and waits for transactions that commit offsets. A group that does not exist has no
     /// offsets.
@@ -76,7 +76,14 @@ public record GroupOffsets(
         var partition = new TopicPartition(topic, index);
         var epoch = Optional.of(offset.leaderEpoch()).filter(known -> known >= 0);
         committed.put(partition, new OffsetAndMetadata(offset.offset(), epoch, offset.metadata()));
-        lag.ifPresent(known -> unfinished.put(partition, known));
+        progress.put(partition, new ShareGroupRequests.Progress(offset, lag));
+    }
+
+    /// How many later offsets a share group has not finished, where that is known.
+    public Map<TopicPartition, Long> unfinished() {
+        var lags = new HashMap<TopicPartition, Long>();
+        progress.forEach((partition, each) -> each.lag().ifPresent(known -> lags.put(partition, known)));
+        return lags;
     }
 
     /// Looks up where a reset moves the offsets of these partitions.

@@ -8,6 +8,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.wire.DeletedUnreadField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Requests for one share group to its coordinator. Share groups have no committed offsets, but an offset in each
 /// partition before which all messages are finished.
@@ -31,7 +33,24 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
     /// How far the group is in a partition.
     ///
     /// @param lag the number of messages that are not finished; empty if it is not known
-    public record Progress(Committed offset, Optional<Long> lag) {}
+    public record Progress(Committed offset, Optional<Long> lag) {
+
+        /// How many records were deleted unread; null if that is unknown.
+        public @Nullable Long deletedUnread(long logStart, long highWatermark) {
+            long ahead = deletedAhead(logStart, highWatermark);
+            if (offset.deleted() != null) return offset.deleted().passed() + ahead;
+            return ahead > 0 ? ahead : null;
+        }
+
+        /// Those that the group has not gone past yet. A share group may have finished some offsets before the start.
+        public long deletedAhead(long logStart, long highWatermark) {
+            long ahead = logStart - offset.offset();
+            return Math.max(
+                    0,
+                    lag.map(unfinished -> Math.min(ahead, unfinished - (highWatermark - logStart)))
+                            .orElse(ahead));
+        }
+    }
 
     /// The group with its members; empty if there is no such share group.
     public Optional<GroupDescription> describe() throws IOException, InterruptedException {
@@ -82,7 +101,13 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
                 var lag = Optional.of(partition.lag()).filter(known -> known >= 0);
                 partitions.put(
                         partition.partitionIndex(),
-                        new Progress(new Committed(partition.startOffset(), "", partition.leaderEpoch()), lag));
+                        new Progress(
+                                new Committed(
+                                        partition.startOffset(),
+                                        "",
+                                        partition.leaderEpoch(),
+                                        DeletedUnreadField.read(partition).orElse(null)),
+                                lag));
             }
             if (!partitions.isEmpty()) progress.put(topic.topicName(), partitions);
         }

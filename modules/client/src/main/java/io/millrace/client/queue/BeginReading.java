@@ -6,17 +6,18 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.group.SetOffsets;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
+import io.millrace.client.topic.OffsetLookup;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Creates the group of a queue, with an offset in each partition of a topic that has none. No offset is before 0.
+/// Creates the group of a queue, with an offset in each partition of a topic that has none. That is the start
+/// of the log, since records before it would count as deleted unread.
 record BeginReading(String queue, String topic) implements Step {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
@@ -46,11 +47,11 @@ record BeginReading(String queue, String topic) implements Step {
     private Errors attempt(RequestSender kafka) throws IOException, InterruptedException {
         var found = QueueTopic.find(kafka, topic);
         if (!found.hasLeaders()) return found.exists() ? Errors.LEADER_NOT_AVAILABLE : found.code();
-        var offsets = new TreeMap<Integer, Long>();
-        for (int partition : found.leaders().keySet()) offsets.put(partition, 0L);
-        offsets.keySet().removeAll(QueueParts.begun(kafka, queue).getOrDefault(topic, Set.of()));
-        if (offsets.isEmpty()) return Errors.NONE;
+        var begun = QueueParts.begun(kafka, queue).getOrDefault(topic, Set.of());
+        if (begun.containsAll(found.leaders().keySet())) return Errors.NONE;
         try {
+            var offsets = found.offsets(kafka, OffsetLookup.EARLIEST);
+            offsets.keySet().removeAll(begun);
             SetOffsets.ofShareGroup(queue, topic, offsets).run(kafka);
             return Errors.NONE;
         } catch (ClientException e) {

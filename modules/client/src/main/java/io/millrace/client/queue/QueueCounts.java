@@ -2,7 +2,7 @@ package io.millrace.client.queue;
 
 import io.millrace.model.DeliveryCounts;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The records of a queue by their state. A figure is null if any part of it is unknown.
@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// @param delayed  are not due
 /// @param dead     dead letters that were not sent back, and records that wait to become dead letters
 /// @param oldestMs the timestamp of the oldest unfinished record that is due; also null if there is none
+/// @param deletedUnread were deleted before they were finished
 public record QueueCounts(
         @Nullable Long ready,
         @Nullable Long inFlight,
         @Nullable Long retrying,
         @Nullable Long delayed,
         @Nullable Long dead,
-        @Nullable Long oldestMs) {
+        @Nullable Long oldestMs,
+        @Nullable Long deletedUnread) {
 
     /// @param partitions  empty if the topics of the queue are unknown
     /// @param deadLetters those in the dead-letter topic
@@ -31,7 +33,12 @@ public record QueueCounts(
                 sum(partitions, DeliveryCounts::retrying),
                 delayed,
                 failed == null || deadLetters == null ? null : failed + deadLetters,
-                oldestMs(partitions));
+                oldestMs(partitions),
+                sum(
+                        partitions,
+                        counts -> counts.deleted() == null
+                                ? null
+                                : counts.deleted().passed()));
     }
 
     /// How old the oldest record is. A producer's clock may be ahead.
@@ -44,11 +51,13 @@ public record QueueCounts(
         return sum(partitions, counts -> counts.ready() + counts.inFlight() + counts.retrying() + counts.failed());
     }
 
-    private static @Nullable Long sum(List<QueuePartition> partitions, ToLongFunction<DeliveryCounts> figure) {
+    private static @Nullable Long sum(
+            List<QueuePartition> partitions, Function<DeliveryCounts, @Nullable Long> figure) {
         long sum = 0;
         for (var partition : partitions) {
-            if (partition.counts() == null) return null;
-            sum += figure.applyAsLong(partition.counts());
+            var part = partition.counts() == null ? null : figure.apply(partition.counts());
+            if (part == null) return null;
+            sum += part;
         }
         return partitions.isEmpty() ? null : sum;
     }

@@ -94,6 +94,7 @@ public record QueueDocuments(FieldNames names, long nowMs) {
         return fields.put("ready", counts.ready())
                 .put("in_flight", counts.inFlight())
                 .put("retrying", counts.retrying())
+                .put("deleted_unread", counts.deletedUnread())
                 .put("oldest_age_ms", counts.oldestAgeMs(nowMs));
     }
 }

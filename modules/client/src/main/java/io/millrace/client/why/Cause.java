@@ -34,6 +34,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         NOT_COMMITTING,
         SLOW,
         NOT_ASSIGNED,
+        DELETED_UNREAD,
         DEMOTED,
         OUT_OF_SYNC;
 

@@ -21,6 +21,7 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.metadata.activity.ConditionsCodec;
 import io.millrace.model.ConsumerLag;
+import io.millrace.model.DeletedUnread;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.Conditions;
@@ -59,6 +60,9 @@ public final class Inquiry {
     /// A lag up to this may consist of transaction markers alone, so the records are read.
     private static final int MAX_MARKER_LAG = 2;
 
+    /// For so long after a group has gone past deleted records, they are a cause. Then they are only noted.
+    private static final Duration RECENT_LOSS = Duration.ofDays(1);
+
     private static final String UNKNOWN_STATUS = "cannot be examined on this node";
 
     private final RequestSender kafka;
@@ -69,6 +73,9 @@ public final class Inquiry {
     private final List<Cause> causes = new ArrayList<>();
     private final List<QueuePartition> queuePartitions = new ArrayList<>();
     private final Set<String> gaps = new LinkedHashSet<>();
+
+    /// They hide no other causes.
+    private final List<Cause> losses = new ArrayList<>();
 
     /// By node id. The cluster works around these nodes, so they neither change the status nor hide other causes.
     private final Map<Integer, Cause> demotions = new TreeMap<>();
@@ -94,7 +101,7 @@ public final class Inquiry {
                     "Records have %s.".formatted(header.cause()),
                     header.advice() + " This shows the queue:",
                     "millrace queue describe " + Phrases.argument(group)));
-        return inquiry.diagnosis("group", group, status);
+        return inquiry.diagnosis("group", group, inquiry.losses.isEmpty() ? status : status + ", but has lost records");
     }
 
     /// Why a topic is not writable.
@@ -109,6 +116,7 @@ public final class Inquiry {
         gaps.addAll(nodes.gaps());
         nodeCauses.ofCutOff().ifPresent(causes::add);
         causes.addAll(demotions.values());
+        causes.addAll(losses);
         return new Diagnosis(type, name, "The %s %s %s.".formatted(type, name, status), causes, List.copyOf(gaps));
     }
 
@@ -296,8 +304,31 @@ public final class Inquiry {
         PartitionCauses.ofMissingLeaders(probe.topic(), ends.keySet()).ifPresent(causes::add);
         findTransactions(probe, ends, stableEnds);
         findHotPartition(probe, backlogs);
+        findLosses(topic, progress, starts, ends);
         demotions.putAll(nodeCauses.ofDemotions(probe.topic()));
         return backlogs;
+    }
+
+    private void findLosses(
+            String topic, Map<Integer, Progress> progress, Map<Integer, Long> starts, Map<Integer, Long> ends) {
+        long records = 0;
+        boolean isRecent = false;
+        for (var each : progress.entrySet()) {
+            var stored = Objects.requireNonNullElse(each.getValue().offset().deleted(), DeletedUnread.NONE);
+            long start = starts.getOrDefault(each.getKey(), 0L);
+            long ahead = each.getValue().deletedAhead(start, ends.getOrDefault(each.getKey(), start));
+            records += stored.passed() + ahead;
+            isRecent |= ahead > 0 || nowMs - stored.noticedMs() < RECENT_LOSS.toMillis();
+        }
+        if (records == 0) return;
+        var summary = "The group has lost %s of %s, deleted unread.".formatted(Phrases.count(records, "record"), topic);
+        if (isRecent)
+            losses.add(new Cause(
+                    Cause.Kind.DELETED_UNREAD,
+                    summary,
+                    "Retention, a purge or delete-records came first. With backups, topic restore brings records back. This shows the retention:",
+                    "millrace topic describe " + Phrases.argument(topic)));
+        else gaps.add(summary + " That was more than a day ago.");
     }
 
     private boolean hasOnlyMarkers(TopicProbe probe, int partition, long position, long end)

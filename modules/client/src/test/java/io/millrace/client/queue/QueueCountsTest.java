@@ -20,14 +20,14 @@ class QueueCountsTest {
         var partitions =
                 List.of(partition(0, DeliveryCounts.NO_TIME, null), partition(1, 70, null), partition(2, 50, null));
 
-        assertEquals(new QueueCounts(12L, 9L, 6L, 5L, 13L, 50L), QueueCounts.of(partitions, 5L, 10L));
+        assertEquals(new QueueCounts(12L, 9L, 6L, 5L, 13L, 50L, 0L), QueueCounts.of(partitions, 5L, 10L));
     }
 
     @Test
     void onePartitionWithoutAnAnswerMakesTheSumsUnknown() {
         var partitions = List.of(partition(0, 70, null), new QueuePartition("jobs", 1, null));
 
-        assertEquals(new QueueCounts(null, null, null, 5L, null, null), QueueCounts.of(partitions, 5L, 10L));
+        assertEquals(new QueueCounts(null, null, null, 5L, null, null, null), QueueCounts.of(partitions, 5L, 10L));
     }
 
     @Test

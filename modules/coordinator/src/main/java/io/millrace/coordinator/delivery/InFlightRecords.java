@@ -5,6 +5,7 @@ import io.millrace.coordinator.delivery.DeliveryStatus.Dead;
 import io.millrace.coordinator.delivery.DeliveryStatus.Paused;
 import io.millrace.coordinator.delivery.DeliveryStatus.Ready;
 import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class InFlightRecords {
     private final InheritedLocks inherited = new InheritedLocks();
 
     private RecordObserver observer = RecordObserver.NONE;
+    private DeletedUnread deleted;
     private long end;
     private boolean isStoredAsBatches;
 
@@ -79,6 +81,7 @@ public final class InFlightRecords {
         changes = new UnstoredChanges(runs);
         deadLetters = new DeadLetterHistory(runs.start(), runs.finished());
         end = stored.endOffset();
+        deleted = stored.progress().deleted();
         if (runs.start() > stored.startOffset()) changes.onStartChanged();
         for (var batch : stored.batches()) {
             long first = Math.max(runs.start(), batch.offsets().first());
@@ -436,6 +439,16 @@ public final class InFlightRecords {
     /// The records before `offset` are deleted.
     public void advanceStart(long offset) {
         if (offset > runs.start()) finish(runs.start(), offset);
+    }
+
+    /// The same, and the unfinished records among them count as [#deleted].
+    public void advanceStart(long offset, long wallMs) {
+        deleted = deleted.plus(unfinishedCount(offset), wallMs);
+        advanceStart(offset);
+    }
+
+    public DeletedUnread deleted() {
+        return deleted;
     }
 
     /// Replaces the observer.

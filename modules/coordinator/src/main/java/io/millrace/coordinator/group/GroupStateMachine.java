@@ -9,6 +9,7 @@ import io.millrace.coordinator.group.classic.SyncGroupRules;
 import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
 import io.millrace.coordinator.group.consumer.ConsumerHeartbeatValidation;
 import io.millrace.coordinator.group.consumer.RegexSubscriptionRules;
+import io.millrace.coordinator.group.offset.DeletedUnreadRules;
 import io.millrace.coordinator.group.offset.GroupPositionRules;
 import io.millrace.coordinator.group.offset.OffsetCommitRules;
 import io.millrace.coordinator.group.offset.OffsetDeletionRules;
@@ -143,6 +144,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case ListAll list -> GroupDescriptions.decide(groups.values(), list);
             case Delete delete -> OffsetDeletionRules.decide(groups.get(delete.group()), delete);
             case TopicDeleted deleted -> OffsetDeletionRules.decide(groups.values(), deleted);
+            case GroupCommand.LogStartsSeen seen -> DeletedUnreadRules.decide(groups.get(seen.group()), seen);
             case RefreshMetadata _ -> GroupLoadRules.refreshAll(groups.values(), context(nowMs));
             case Loaded(var cluster) -> GroupLoadRules.decide(groups.values(), new Context(cluster, config, nowMs));
             case MetadataChanged changed -> metadataChanged(changed, nowMs);

@@ -47,7 +47,8 @@ public record ShareState(
         int count = newCount == UNKNOWN_COUNT ? completeCount : newCount;
         var finished = progress.finished().with(added.finished()).from(start);
         var merged = StateBatches.without(finished, StateBatches.from(start, StateBatches.merge(batches, changes)));
-        var newProgress = new Progress(finished, added.skippedEnd());
+        var newProgress =
+                new Progress(finished, added.skippedEnd(), progress.deleted().max(added.deleted()));
         return new ShareState(epoch, Math.max(leaderEpoch, newLeaderEpoch), start, count, merged, newProgress);
     }
 
@@ -71,7 +72,8 @@ public record ShareState(
                 .map(batch -> batch.at(
                         batch.offsets().first(), Math.min(end, batch.offsets().end())))
                 .toList();
-        var rest = new Progress(progress.finished().before(end), Math.min(end, progress.skippedEnd()));
+        var rest =
+                new Progress(progress.finished().before(end), Math.min(end, progress.skippedEnd()), progress.deleted());
         return new ShareState(epoch, leaderEpoch, Math.min(end, startOffset), UNKNOWN_COUNT, kept, rest).counted();
     }
 

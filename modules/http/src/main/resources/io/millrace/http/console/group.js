@@ -10,7 +10,7 @@ import {costList, costPreview} from './costs.js';
 import {note} from './note.js';
 import {problemText} from './problem.js';
 import {link} from './topics.js';
-import {queueLink, stallList} from './queues.js';
+import {queueLink, lossBadge, stallList} from './queues.js';
 import {stateBadge, total} from './groups.js';
 
 export async function show(container, {parts, signal, fail}) {
@@ -55,7 +55,7 @@ export async function show(container, {parts, signal, fail}) {
     const lag = total(offsets);
     replace(summary, stateBadge(group.state), ' ', [
       plural(members.length, 'member'), lag.records === null ? 'lag unknown' : `${plural(lag.records, 'message')} behind`, lag.seconds ? duration(lag.seconds) : '',
-    ].filter(Boolean).join(' · '));
+    ].filter(Boolean).join(' · '), lossBadge(offsets.reduce((sum, offset) => sum + (offset.deleted_unread ?? 0), 0)));
     replace(stalls, stallList(group.stalls ?? []));
     partitions.update(offsets);
     people.update(members);

@@ -8,7 +8,7 @@ import {field, openDialog} from './dialog.js';
 import {costPreview} from './costs.js';
 import {note} from './note.js';
 import {link} from './topics.js';
-import {STATES, figure, oldest, queueLink, stallList} from './queues.js';
+import {STATES, figure, lossBadge, oldest, queueLink, stallList} from './queues.js';
 import {delayedTab} from './delayed.js';
 import {deadLettersTab} from './dead-letters.js';
 
@@ -29,7 +29,8 @@ export async function show(container, {parts, signal, fail}) {
     content);
   const refresh = async () => {
     const queue = await get(path`queues/${name}`, {}, signal);
-    replace(summary, plural(queue.workers.length, 'worker'), queue.topics.map(topic => [' · reads ', h('a', {href: link(topic)}, topic)]));
+    replace(summary, plural(queue.workers.length, 'worker'), queue.topics.map(topic => [' · reads ', h('a', {href: link(topic)}, topic)]),
+      lossBadge(queue.deleted_unread));
     replace(stalls, stallList(queue.stalls));
     replace(tiles,
       Object.entries(STATES).map(([state, title]) => h('div', {'data-state': state}, h('dt', null, title), h('dd', null, figure(queue[state])))),

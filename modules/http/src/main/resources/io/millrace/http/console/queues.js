@@ -20,7 +20,8 @@ export async function show(container, {signal, fail}) {
     empty: 'No queues. Create one, or read a topic as a member of a share group.',
     columns: [
       {name: 'Queue', sort: queue => queue.name, cell: queue => [
-        h('a', {href: queueLink(queue.name)}, queue.name), ' ', queue.stalls.length > 0 && h('span', {class: 'badge bad'}, 'held up')]},
+        h('a', {href: queueLink(queue.name)}, queue.name), ' ', queue.stalls.length > 0 && h('span', {class: 'badge bad'}, 'held up'),
+        lossBadge(queue.deleted_unread)]},
       ...Object.entries(STATES).map(([state, name]) =>
         ({name, number: true, wide: state === 'retrying' || state === 'delayed', sort: queue => queue[state], cell: queue => figure(queue[state])})),
       {name: 'Oldest', number: true, sort: queue => queue.oldest_age_ms, cell: oldest},
@@ -57,6 +58,9 @@ export function oldest(counts) {
   if (counts.oldest_age_ms !== null) return duration(counts.oldest_age_ms / 1000);
   return [counts.ready, counts.in_flight, counts.retrying].every(number => number === 0) ? '–' : figure(null);
 }
+
+/// Nothing unless messages were deleted before their group had read them.
+export const lossBadge = messages => messages > 0 && h('span', {class: 'badge bad'}, `${count(messages)} deleted unread`);
 
 /// What holds a share group up, and what to do.
 export function stallList(stalls) {

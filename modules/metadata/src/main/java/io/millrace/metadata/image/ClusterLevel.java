@@ -1,7 +1,5 @@
 package io.millrace.metadata.image;
 
-
-
 /// The feature level of the cluster: which metadata records the controller may write. Nodes of an older release
 /// cannot read the records of a higher level, so a cluster stays at its level until somebody raises it.
 ///
@@ -93,6 +91,7 @@ public enum ClusterLevel {
     /// Topics are saved before their deletion, and backups have the whole state of share groups. Older releases
     /// read neither those records of the metadata nor such backups.
     /// Objects have the owners of their cluster files, which older releases cannot read either.
+    /// Nodes tell whether a link has listed the topics of its source.
     UNDO(23);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.

@@ -35,7 +35,8 @@ public final class QueueGauges implements AutoCloseable {
     private enum Figure {
         READY("millrace_queue_ready_records", "Jobs that wait for a worker, or for an earlier job of their key"),
         IN_FLIGHT("millrace_queue_in_flight_records", "Jobs that workers hold"),
-        DEAD("millrace_queue_dead_records", "Dead letters that were not sent back");
+        DEAD("millrace_queue_dead_records", "Dead letters that were not sent back"),
+        DELETED("millrace_queue_deleted_unread_records", "Jobs that were deleted before they were finished");
 
         private final String metric;
         private final String help;
@@ -50,6 +51,7 @@ public final class QueueGauges implements AutoCloseable {
                 case READY -> counts.ready();
                 case IN_FLIGHT -> counts.inFlight();
                 case DEAD -> counts.dead();
+                case DELETED -> counts.deletedUnread();
             };
         }
     }

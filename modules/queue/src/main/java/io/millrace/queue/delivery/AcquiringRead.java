@@ -69,7 +69,7 @@ final class AcquiringRead {
         var code = refusal.get();
         if (code != Errors.NONE) return Promise.completed(new AcquireResult.Refused(code));
         if (++reads > MAX_READS) return Promise.completed(new AcquireResult.Nothing(0));
-        records.advanceStart(source.partition().logStartOffset());
+        source.endDeleted(records);
         return lookahead.ordered() == null ? deliverNext() : deliverOrdered(AcquireResult.NOTHING);
     }
 

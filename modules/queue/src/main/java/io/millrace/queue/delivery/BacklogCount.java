@@ -79,6 +79,7 @@ final class BacklogCount {
                 records.deadCount(),
                 oldestMs,
                 stall,
-                source.headers().ignored());
+                source.headers().ignored(),
+                records.deleted());
     }
 }

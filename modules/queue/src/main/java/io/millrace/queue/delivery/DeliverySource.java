@@ -1,6 +1,7 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.config.TopicSettings;
+import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.filter.HeaderFilter;
@@ -108,6 +109,25 @@ final class DeliverySource {
         return settings().isReadCommitted()
                 ? partition().lastStableOffset()
                 : partition().highWatermark();
+    }
+
+    /// Ends the records that the log has deleted.
+    void endDeleted(InFlightRecords records) {
+        long start = partition().logStartOffset();
+        if (start <= records.startOffset()) return;
+        if (isConsumedElsewhere()) records.advanceStart(start);
+        else records.advanceStart(start, context().clock().wallMs());
+    }
+
+    /// The source of a mirror may delete finished records before the link has copied the progress of their group.
+    private boolean isConsumedElsewhere() {
+        var image = shard().image();
+        return image.links().isReadOnly(partition.topicId())
+                && !context()
+                        .configs()
+                        .topicValues(image, partition.topic())
+                        .get(TopicSettings.RETENTION_CONSUMERS)
+                        .isEmpty();
     }
 
     /// Whether many offsets may have no record for the group.

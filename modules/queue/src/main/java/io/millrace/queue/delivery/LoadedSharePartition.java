@@ -30,7 +30,7 @@ record LoadedSharePartition(
 
     /// Ends the records that were deleted, and the known records that have expired.
     void endObsolete(DeliverySource source) {
-        records.advanceStart(source.partition().logStartOffset());
+        source.endDeleted(records);
         var ordered = lookahead.ordered();
         if (ordered != null)
             ordered.expire(source.settings().limits(), source.context().clock().wallMs());

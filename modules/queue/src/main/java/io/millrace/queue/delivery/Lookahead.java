@@ -106,7 +106,7 @@ final class Lookahead {
     /// says why nothing could be read.
     Promise<AcquireResult> advance() {
         if (!step.isDone()) return step;
-        records.advanceStart(source.partition().logStartOffset());
+        source.endDeleted(records);
         var reading = ordered();
         long first = end();
         step = new TraitsReader(source).read(first).map(read -> onRead(read, reading, first));

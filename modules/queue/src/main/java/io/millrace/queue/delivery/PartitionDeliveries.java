@@ -160,17 +160,18 @@ final class PartitionDeliveries {
     /// @param stored what the share coordinator knows
     Promise<Optional<DeliveryCounts>> count(SharePartition key, SummaryResult.Found stored) {
         var replica = shard.replica(sourceId(key), key.partition());
+        boolean isNew = stored.startOffset() == ShareState.UNKNOWN_OFFSET;
         // monitoring must not keep an empty queue awake
         if (replica != null
                 && replica.hasAllCommittedRecords()
                 && !deliveries.containsKey(key)
-                && Math.max(stored.startOffset(), replica.logStartOffset()) >= replica.logEndOffset())
-            return Promise.completed(Optional.of(DeliveryCounts.NONE));
+                && (isNew ? replica.logStartOffset() : stored.startOffset()) >= replica.logEndOffset())
+            return Promise.completed(
+                    Optional.of(DeliveryCounts.ofEmpty(stored.progress().deleted())));
         return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS).flatMap(found -> {
             if (!(found instanceof Shard.LookupResult.Local(var partition)) || !partition.isLeader())
                 return Promise.completed(Optional.empty());
-            if (stored.startOffset() == ShareState.UNKNOWN_OFFSET)
-                return Promise.completed(Optional.of(countForNewGroup(key, partition)));
+            if (isNew) return Promise.completed(Optional.of(countForNewGroup(key, partition)));
             return current(key, partition, stored).count();
         });
     }

@@ -125,7 +125,7 @@ final class StoredStateWriter {
                 changes.startOffset(),
                 changes.completeCount(),
                 isBatches ? changes.allAsBatches() : changes.batches(),
-                new Progress(isBatches ? OffsetSet.EMPTY : changes.finished(), skippedEnd));
+                new Progress(isBatches ? OffsetSet.EMPTY : changes.finished(), skippedEnd, records.deleted()));
     }
 
     int stateEpoch() {

@@ -3,6 +3,8 @@ package io.millrace.queue.sharestate;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Pause;
 import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.model.DeletedUnread;
+import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Message;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// `__share_group_state`. Kafka and older releases skip them. A missing field stands for `NONE`.
 ///
 /// A progress is `skippedEnd` as i64, followed by [OffsetSet#toBytes]. A pause is its two times as i64.
+/// Deleted records are in a [DeletedUnreadField].
 final class ProgressFields {
 
     private ProgressFields() {}
@@ -32,10 +35,15 @@ final class ProgressFields {
     }
 
     /// @throws IllegalArgumentException if the field is malformed
-    static Progress progress(@Nullable ByteBuffer field) {
+    static Progress progress(Message message) {
+        return progress(in(message), DeletedUnreadField.read(message).orElse(DeletedUnread.NONE));
+    }
+
+    /// @throws IllegalArgumentException if the field is malformed
+    static Progress progress(@Nullable ByteBuffer field, DeletedUnread deleted) {
         if (field == null) return Progress.NONE;
         long skippedEnd = require(field, Long.BYTES).getLong();
-        return new Progress(OffsetSet.fromBytes(field), skippedEnd);
+        return new Progress(OffsetSet.fromBytes(field), skippedEnd, deleted);
     }
 
     /// @throws IllegalArgumentException if the field is malformed
@@ -54,6 +62,7 @@ final class ProgressFields {
     /// Adds the field to a part of a request or response, and returns that part.
     static <M extends Message> M with(Progress progress, M message) {
         if (!progress.equals(Progress.NONE)) PrivateTag.PROGRESS.add(toBytes(progress), message);
+        if (!progress.deleted().equals(DeletedUnread.NONE)) DeletedUnreadField.with(progress.deleted(), message);
         return message;
     }
 

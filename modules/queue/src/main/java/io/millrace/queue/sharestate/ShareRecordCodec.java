@@ -11,11 +11,13 @@ import io.millrace.coordinator.sharestate.ShareRecord.Snapshot;
 import io.millrace.coordinator.sharestate.ShareRecord.Update;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
+import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -131,9 +133,11 @@ final class ShareRecordCodec {
         }
         boolean isKnown = completeCount != ShareState.UNKNOWN_COUNT;
         boolean hasProgress = !progress.equals(Progress.NONE);
-        out.varint((isKnown ? 1 : 0) + (hasProgress ? 1 : 0));
+        boolean hasDeleted = !progress.deleted().equals(DeletedUnread.NONE);
+        out.varint((isKnown ? 1 : 0) + (hasProgress ? 1 : 0) + (hasDeleted ? 1 : 0));
         if (isKnown) out.tag(COMPLETE_COUNT_TAG, new KafkaFieldWriter().int32(completeCount));
         if (hasProgress) out.tag(PrivateTag.PROGRESS.number(), ProgressFields.toBytes(progress));
+        if (hasDeleted) out.tag(PrivateTag.DELETED_UNREAD.number(), DeletedUnreadField.toBytes(progress.deleted()));
         return out.toBuffer();
     }
 
@@ -184,6 +188,6 @@ final class ShareRecordCodec {
     }
 
     private static Progress progress(Map<Integer, ByteBuffer> tags) {
-        return ProgressFields.progress(tags.get(PrivateTag.PROGRESS.number()));
+        return ProgressFields.progress(tags.get(PrivateTag.PROGRESS.number()), DeletedUnreadField.read(tags));
     }
 }

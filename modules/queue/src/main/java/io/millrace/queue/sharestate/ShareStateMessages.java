@@ -41,7 +41,7 @@ final class ShareStateMessages {
                     partition.startOffset(),
                     partition.deliveryCompleteCount(),
                     List.copyOf(batches),
-                    ProgressFields.progress(ProgressFields.in(partition))));
+                    ProgressFields.progress(partition)));
         } catch (IllegalArgumentException _) {
             return Optional.empty(); // the sender gets INVALID_REQUEST
         }
@@ -63,7 +63,7 @@ final class ShareStateMessages {
                 .map(batch -> batch(
                         batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount(), batch))
                 .toList();
-        var progress = ProgressFields.progress(ProgressFields.in(result));
+        var progress = ProgressFields.progress(result);
         return new ShareState(
                         result.stateEpoch(),
                         leaderEpoch,

@@ -33,20 +33,20 @@ public interface ShareStateStore {
         /// @param startOffset   [ShareState#UNKNOWN_OFFSET] also if the group has no state
         /// @param leaderEpoch   see [ShareState#leaderEpoch]
         /// @param completeCount see [ShareState#completeCount]
-        /// @param skippedEnd    see [Progress#skippedEnd]
+        /// @param progress      without its finished records
         /// @param epoch         see [ShareState#epoch]
         /// @param lastLock      see [ShareState#lastLock]
         record Found(
-                long startOffset, int leaderEpoch, int completeCount, long skippedEnd, int epoch, RecordLock lastLock)
+                long startOffset, int leaderEpoch, int completeCount, Progress progress, int epoch, RecordLock lastLock)
                 implements SummaryResult {
             /// Of a group that has skipped nothing.
             public Found(long startOffset, int leaderEpoch, int completeCount) {
-                this(startOffset, leaderEpoch, completeCount, 0, 0, RecordLock.NONE);
+                this(startOffset, leaderEpoch, completeCount, Progress.NONE, 0, RecordLock.NONE);
             }
 
             /// Whether records may still exist that are older than the group, and that it never got.
             public boolean hasSkipped() {
-                return skippedEnd > 0;
+                return progress.skippedEnd() > 0;
             }
         }
 

@@ -118,8 +118,7 @@ final class ShareStateSummaries {
                                     result.startOffset(),
                                     result.leaderEpoch(),
                                     result.deliveryCompleteCount(),
-                                    ProgressFields.progress(ProgressFields.in(result))
-                                            .skippedEnd(),
+                                    ProgressFields.progress(result),
                                     result.stateEpoch(),
                                     RecordLockField.read(result)));
                 else onError(partition, code, unanswered);

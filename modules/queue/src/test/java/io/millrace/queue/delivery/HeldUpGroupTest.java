@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -332,5 +333,20 @@ class HeldUpGroupTest extends DeliveryNodeTest {
                 List.of(new StateBatch(new OffsetRange(1, 2), DeliveryState.ACKNOWLEDGED, 1)),
                 states.stateOf(FIRST).withoutLocks().batches());
         assertEquals(Progress.NONE, states.stateOf(FIRST).progress());
+    }
+
+    @Test
+    void onlyUnfinishedRecordsCountAsDeletedAlsoForTheNextLeader() throws IOException {
+        append(5);
+        a.fetch(0);
+        a.acknowledge(1, 2, ACCEPT);
+        a.close();
+
+        fixture.orders(0).deletions().deleteBefore(4);
+        assertEquals(List.of("0: 4-4 x2"), b.fetch(0));
+        b.acknowledge(4, 4, ACCEPT);
+        start();
+
+        assertEquals(2, Objects.requireNonNull(counts().deleted()).passed());
     }
 }

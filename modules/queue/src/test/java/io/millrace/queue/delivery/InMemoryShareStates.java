@@ -117,7 +117,7 @@ final class InMemoryShareStates implements ShareStateStore {
                             state.startOffset(),
                             state.leaderEpoch(),
                             state.completeCount(),
-                            state.progress().skippedEnd(),
+                            state.progress().withoutFinished(),
                             state.epoch(),
                             state.lastLock()));
         }

@@ -250,7 +250,7 @@ class ShareStateStoreTest {
         read(FIRST, 3);
         await(write(FIRST, 3, 100, batch(100, 105, ACKNOWLEDGED)));
         assertEquals(Errors.NONE, await(store().reset(fixture.shard(1), FIRST, 40)));
-        assertEquals(new SummaryResult.Found(40, 3, 0, 0, 1, RecordLock.NONE), await(summary(1)));
+        assertEquals(new SummaryResult.Found(40, 3, 0, Progress.NONE, 1, RecordLock.NONE), await(summary(1)));
         assertEquals(Errors.FENCED_STATE_EPOCH, await(write(FIRST, 3, 101)));
         assertEquals(new ReadResult.Found(ShareState.initial(1, 3, 40)), read(FIRST, 3));
         assertEquals(Errors.NONE, await(store().delete(fixture.shard(1), FIRST)));
@@ -279,7 +279,9 @@ class ShareStateStoreTest {
 
         var progress = new Progress(OffsetSet.EMPTY.with(102, 103).with(105, 106), 100);
         assertEquals(new ReadResult.Found(new ShareState(0, 4, 100, 2, paused, progress)), read(FIRST, 4));
-        assertEquals(new SummaryResult.Found(100, 4, 2, 100, 0, RecordLock.NONE), await(summary(1)));
+        assertEquals(
+                new SummaryResult.Found(100, 4, 2, new Progress(OffsetSet.EMPTY, 100), 0, RecordLock.NONE),
+                await(summary(1)));
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class OffsetCommitRules {
             var metadata = offsetToCommit.metadata();
             boolean fits = metadata == null
                     || (metadata.length() <= config.sizes().maxMetadataChars() && RecordSizeLimits.fits(metadata));
-            if (fits) records.add(toRecord(commit, offsetToCommit, nowMs));
+            if (fits) records.add(toRecord(group, commit, offsetToCommit, nowMs));
             codes.add(new PartitionCode(
                     offsetToCommit.topic(),
                     offsetToCommit.partition(),
@@ -147,14 +147,16 @@ public final class OffsetCommitRules {
         return commit.generation() != group.metadata().generation();
     }
 
-    private static GroupRecord toRecord(CommitOffsets commit, OffsetToCommit offsetToCommit, long nowMs) {
+    private static GroupRecord toRecord(
+            @Nullable Group group, CommitOffsets commit, OffsetToCommit offsetToCommit, long nowMs) {
         var offset = new CommittedOffset(
                 offsetToCommit.offset(),
                 offsetToCommit.leaderEpoch(),
                 offsetToCommit.metadata() == null ? "" : offsetToCommit.metadata(),
                 nowMs,
                 commit.retentionMs() < 0 ? -1 : nowMs + commit.retentionMs(),
-                offsetToCommit.topicId());
+                offsetToCommit.topicId(),
+                DeletedUnreadRules.afterCommit(group, offsetToCommit));
         var committed = new OffsetCommitted(commit.group(), offsetToCommit.topic(), offsetToCommit.partition(), offset);
         return commit.producer() == null ? committed : new OffsetPending(committed, commit.producer());
     }

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.state;
 
+import io.millrace.model.DeletedUnread;
 import org.apache.kafka.common.Uuid;
 
 /// A committed offset of a group for one partition.
@@ -11,7 +12,13 @@ import org.apache.kafka.common.Uuid;
 /// @param expireTimeMs when it expires, if an old client set its own retention; else -1
 /// @param topicId      `Uuid.ZERO_UUID` if unknown
 public record CommittedOffset(
-        long offset, int leaderEpoch, String metadata, long commitTimeMs, long expireTimeMs, Uuid topicId) {
+        long offset,
+        int leaderEpoch,
+        String metadata,
+        long commitTimeMs,
+        long expireTimeMs,
+        Uuid topicId,
+        DeletedUnread deleted) {
 
     /// In place of the leader epoch: a link has copied the offset from another cluster. It never replaces an
     /// offset that was committed here. Clients neither send nor see this value.
@@ -24,10 +31,20 @@ public record CommittedOffset(
     /// has gone on in another region.
     public static final int MOVED_ON = -4;
 
+    /// Of a group that has lost no records.
+    public CommittedOffset(
+            long offset, int leaderEpoch, String metadata, long commitTimeMs, long expireTimeMs, Uuid topicId) {
+        this(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, DeletedUnread.NONE);
+    }
+
+    public CommittedOffset with(DeletedUnread count) {
+        return new CommittedOffset(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, count);
+    }
+
     /// The same offset, committed at another time. An expiration time keeps its distance.
     public CommittedOffset committedAt(long timeMs) {
         long newExpireTimeMs = expireTimeMs < 0 ? expireTimeMs : Math.max(0, expireTimeMs + timeMs - commitTimeMs);
-        return new CommittedOffset(offset, leaderEpoch, metadata, timeMs, newExpireTimeMs, topicId);
+        return new CommittedOffset(offset, leaderEpoch, metadata, timeMs, newExpireTimeMs, topicId, deleted);
     }
 
     /// Whether this can be an offset of topic `id`: true unless both ids are known and differ.

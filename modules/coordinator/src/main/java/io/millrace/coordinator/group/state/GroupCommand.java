@@ -29,6 +29,7 @@ public sealed interface GroupCommand
                 GroupCommand.ListAll,
                 GroupCommand.Delete,
                 GroupCommand.TopicDeleted,
+                GroupCommand.LogStartsSeen,
                 GroupCommand.Loaded,
                 GroupCommand.RefreshMetadata,
                 GroupCommand.MetadataChanged,
@@ -190,6 +191,14 @@ public sealed interface GroupCommand
 
     /// A topic was deleted: deletes all its committed offsets.
     record TopicDeleted(String topic, Uuid topicId) implements GroupCommand {}
+
+    /// Where logs began a moment ago, so that a group counts the records that it has lost. Answered by
+    /// [GroupResponse.Done].
+    ///
+    /// @param wallMs the time on the wall clock
+    record LogStartsSeen(long token, String group, List<LogStart> starts, long wallMs) implements GroupCommand {}
+
+    record LogStart(String topic, int partition, long offset) {}
 
     /// The log has been replayed: starts timers. It writes no durable records, so it can run before the log is
     /// writable.

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.state;
 
+import io.millrace.model.DeletedUnread;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,9 @@ final class TopicOffsets {
     /// An empty string with its entry in a map.
     private static final int TEXT_BYTES = 96;
 
+    /// A [DeletedUnread] with its entry in a map.
+    private static final long DELETED_BYTES = 96;
+
     /// Sorted by partition.
     private final PackedRows rows = new PackedRows();
 
@@ -36,6 +40,9 @@ final class TopicOffsets {
     private @Nullable Map<Integer, String> metadata;
 
     private long metadataBytes;
+
+    /// By partition, where records were deleted unread; null if there have been none.
+    private @Nullable Map<Integer, DeletedUnread> deleted;
 
     /// @param typical has the usual time and topic id; it is not added
     TopicOffsets(CommittedOffset typical) {
@@ -58,6 +65,7 @@ final class TopicOffsets {
         rows.set(row, ID_HIGH, offset.topicId().getMostSignificantBits() - baseIdHigh);
         rows.set(row, ID_LOW, offset.topicId().getLeastSignificantBits() - baseIdLow);
         setMetadata(partition, offset.metadata());
+        setDeleted(partition, offset.deleted());
     }
 
     @Nullable
@@ -70,6 +78,7 @@ final class TopicOffsets {
         int row = rows.search(PARTITION, partition);
         if (row >= 0) rows.remove(row);
         setMetadata(partition, "");
+        setDeleted(partition, DeletedUnread.NONE);
     }
 
     boolean isEmpty() {
@@ -87,7 +96,7 @@ final class TopicOffsets {
     }
 
     long heapBytes() {
-        return EMPTY_BYTES + rows.heapBytes() + metadataBytes;
+        return EMPTY_BYTES + rows.heapBytes() + metadataBytes + (deleted == null ? 0 : deleted.size() * DELETED_BYTES);
     }
 
     private CommittedOffset offsetAt(int row, int partition) {
@@ -97,7 +106,17 @@ final class TopicOffsets {
                 metadata == null ? "" : metadata.getOrDefault(partition, ""),
                 rows.get(row, COMMIT_TIME) + baseTimeMs,
                 rows.get(row, EXPIRE_TIME) - 1,
-                new Uuid(rows.get(row, ID_HIGH) + baseIdHigh, rows.get(row, ID_LOW) + baseIdLow));
+                new Uuid(rows.get(row, ID_HIGH) + baseIdHigh, rows.get(row, ID_LOW) + baseIdLow),
+                deleted == null ? DeletedUnread.NONE : deleted.getOrDefault(partition, DeletedUnread.NONE));
+    }
+
+    private void setDeleted(int partition, DeletedUnread count) {
+        if (count.equals(DeletedUnread.NONE)) {
+            if (deleted != null) deleted.remove(partition);
+            return;
+        }
+        if (deleted == null) deleted = new TreeMap<>();
+        deleted.put(partition, count);
     }
 
     private void setMetadata(int partition, String text) {

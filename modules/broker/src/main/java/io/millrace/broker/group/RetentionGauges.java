@@ -1,0 +1,88 @@
+package io.millrace.broker.group;
+
+import io.millrace.log.config.LogConfig;
+import io.millrace.model.metrics.Metrics;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// How near a group is to losing records of one partition, and how many it has lost. Both are mostly 0, so a gauge
+/// exists only from its first other value on. Used on the loop that coordinates the group.
+final class RetentionGauges {
+    private enum Figure {
+        DELETED(
+                "millrace_group_deleted_unread_records",
+                "Records that were deleted before a group had committed them."),
+        USED(
+                "millrace_group_retention_used_percent",
+                "How much of retention.ms or retention.bytes a group's lag takes.");
+
+        private final String metric;
+        private final String help;
+
+        Figure(String metric, String help) {
+            this.metric = metric;
+            this.help = help;
+        }
+    }
+
+    private final Metrics metrics;
+    private final PartitionLag.Key key;
+    private final Map<Figure, AtomicLong> values = new EnumMap<>(Figure.class);
+
+    /// The records before this offset existed at `seenMs`. That bounds their age where no timestamp can be read.
+    private long seenEnd;
+
+    private long seenMs;
+
+    RetentionGauges(Metrics metrics, PartitionLag.Key key) {
+        this.metrics = metrics;
+        this.key = key;
+    }
+
+    void setDeleted(long records) {
+        set(Figure.DELETED, records);
+    }
+
+    /// Takes all records of the log to be of the same size.
+    ///
+    /// @param ageMs of the first uncommitted record; 0 if it is unknown
+    void setUsage(PartitionLag.Measurement lag, long ageMs, LogConfig config, long nowMs) {
+        if (lag.firstUncommitted() >= seenEnd || lag.log().end() < seenEnd) {
+            seenEnd = lag.log().end();
+            seenMs = nowMs;
+        }
+        if (lag.records() == 0 || !config.deletesOldSegments()) {
+            set(Figure.USED, 0);
+            return;
+        }
+        double bytes = (double) lag.logBytes()
+                * (lag.log().end() - lag.firstUncommitted())
+                / lag.log().count();
+        set(
+                Figure.USED,
+                Math.max(
+                        percent(Math.max(ageMs, nowMs - seenMs), config.retentionMs()),
+                        percent((long) bytes, config.retentionBytes())));
+    }
+
+    /// @param limit negative for none
+    private static long percent(long used, long limit) {
+        return limit < 0 ? 0 : 100 * used / Math.max(1, limit);
+    }
+
+    private void set(Figure figure, long value) {
+        var gauge = values.get(figure);
+        if (gauge != null) {
+            gauge.set(value);
+        } else if (value != 0) {
+            var added = new AtomicLong(value);
+            values.put(figure, added);
+            metrics.gauge(figure.metric, figure.help, added::get, key.labels());
+        }
+    }
+
+    void remove() {
+        values.keySet().forEach(figure -> metrics.remove(figure.metric, key.labels()));
+    }
+}
