@@ -81,6 +81,7 @@ import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.queue.delivery.DeliveryCountsHandler;
 import io.millrace.queue.delivery.ShareAcknowledgeHandler;
+import io.millrace.queue.delivery.ShareDeliveries;
 import io.millrace.queue.delivery.ShareFetchHandler;
 import io.millrace.queue.retention.GroupPositionsHandler;
 import io.millrace.queue.retention.OtherReadersHandler;
@@ -150,6 +151,7 @@ public final class ApiTable {
     private final NoticeHandler noticeHandler;
     private final LeaderLogCheck logCheck;
     private final ClientRecorder clients;
+    private final ShareDeliveries shareDeliveries;
 
     public ApiTable(BrokerContext context) {
         var quorum = context.quorum();
@@ -187,6 +189,7 @@ public final class ApiTable {
         var shareStates = new ShareStateHandlers(context.shares());
         var shareStore = context.shares().stateStore();
         var shareRequests = context.shareRequests();
+        this.shareDeliveries = shareRequests.deliveries();
         var producerIds = context.producerIds();
         var producerIdOnDemand = ProducerIdOnDemand.of(transactions, producerIds);
 
@@ -372,5 +375,9 @@ public final class ApiTable {
     private Promise<CreateTopicsResponseData> createTopics(RequestContext context, CreateTopicsRequestData request) {
         var row = Objects.requireNonNull(rows.get(ApiKeys.CREATE_TOPICS));
         return row.access().handle(context, request, row.handler()).map(CreateTopicsResponseData.class::cast);
+    }
+
+    public ShareDeliveries shareDeliveries() {
+        return shareDeliveries;
     }
 }

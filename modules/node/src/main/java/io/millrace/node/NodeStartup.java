@@ -454,7 +454,9 @@ final class NodeStartup {
         local.monitoring().serve(http.schemaApi(sessions, schemaStore));
         resources.push(broker.shards()::markStopping);
         resources.push(() -> {
-            if (!peerNetwork.conflict().isDetected()) member.registration().shutDownControlled();
+            if (peerNetwork.conflict().isDetected()) return;
+            PartitionTasks.drainDeliveries(broker);
+            member.registration().shutDownControlled();
         });
         resources.push(restApi);
         resources.push(http.queueGauges(listeners, partitions.context().metrics()));

@@ -20,6 +20,7 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.queue.delay.DelayRuntime;
+import io.millrace.queue.delivery.ShareDeliveries;
 import io.millrace.queue.sharestate.DeadLetterScans;
 import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.quorum.BalanceContext;
@@ -61,6 +62,7 @@ import org.jspecify.annotations.Nullable;
 /// @param groups                the group coordinator
 /// @param transactions          the transaction coordinator
 /// @param shares                the share coordinator
+/// @param deliveries            hands records out to share groups
 /// @param delays                delivers records later
 /// @param tiering               uses the object store; null if the node has none
 /// @param links                 copies topics of other clusters
@@ -73,6 +75,7 @@ public record BrokerRuntime(
         GroupCoordinator groups,
         TransactionCoordinator transactions,
         ShareCoordinator shares,
+        ShareDeliveries deliveries,
         DelayRuntime delays,
         @Nullable TieringRuntime tiering,
         LinkRuntime links,
@@ -177,6 +180,7 @@ public record BrokerRuntime(
                 groups,
                 transactions,
                 shares,
+                apis.shareDeliveries(),
                 delays,
                 tiering,
                 links,

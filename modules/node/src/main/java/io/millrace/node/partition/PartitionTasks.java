@@ -32,6 +32,9 @@ public final class PartitionTasks {
     private static final Duration IDLE_FLUSH_NEXT_DELAY = Duration.ofMillis(50);
     private static final Duration METADATA_TIMEOUT = Duration.ofMinutes(5);
 
+    /// Half of the time after which Docker kills a container that it stops.
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
     private PartitionTasks() {}
 
     /// Creates a shard for each loop, without partitions.
@@ -129,6 +132,22 @@ public final class PartitionTasks {
                     .execute(() -> shard.whenOpen(ids).thenAccept(_ -> {
                         if (pendingShards.decrementAndGet() == 0) callback.run();
                     }));
+        }
+    }
+
+    /// Lets the workers of share groups acknowledge the records that they have from this node.
+    public static void drainDeliveries(BrokerRuntime broker) {
+        var first = broker.shards().all().getFirst();
+        try {
+            BlockingLoopCall.await(
+                    first.loop(),
+                    () -> broker.deliveries().drain(first),
+                    "workers to acknowledge their records",
+                    DRAIN_TIMEOUT);
+        } catch (StartupException e) {
+            LOG.info("share groups may get some records again: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

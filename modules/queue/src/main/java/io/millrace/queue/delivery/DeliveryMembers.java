@@ -47,6 +47,10 @@ final class DeliveryMembers {
         return sessions.containsKey(member);
     }
 
+    boolean hasSession(Predicate<String> isWantedMember) {
+        return sessions.keySet().stream().anyMatch(isWantedMember);
+    }
+
     void addUnchecked(ShareSession session) {
         unchecked.add(session.id());
     }

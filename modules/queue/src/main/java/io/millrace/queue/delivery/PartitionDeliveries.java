@@ -33,6 +33,8 @@ final class PartitionDeliveries {
     /// How often it is checked whether this node still leads the partitions.
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long DRAIN_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     /// A member that uses a delivery.
     private record Use(SharePartition key, String member) {}
 
@@ -44,6 +46,7 @@ final class PartitionDeliveries {
 
     private final DeliveryLoop loop;
     private boolean isChecking;
+    private boolean isDraining;
 
     PartitionDeliveries(Shard shard, DeliveryContext context, DeliveryMetrics metrics, LookaheadMemory memory) {
         this.shard = shard;
@@ -90,6 +93,7 @@ final class PartitionDeliveries {
             return Promise.completed(
                     new AcquireResult.Refused(code == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : code));
         }
+        if (isDraining && session.lease() == null) return Promise.completed(AcquireResult.NOTHING);
         var existing = deliveries.get(key);
         if (existing != null && existing.refusal() != Errors.NONE) {
             deliveries.remove(key);
@@ -201,6 +205,19 @@ final class PartitionDeliveries {
             delivery.endSession(use.member(), session, hasClosed);
             removeIfIdle(use.key());
         }
+    }
+
+    /// See [ShareDeliveries#drain].
+    Promise<Boolean> drain() {
+        isDraining = true;
+        var drained = new Promise<Boolean>();
+        completeWhenDrained(drained);
+        return drained;
+    }
+
+    private void completeWhenDrained(Promise<Boolean> drained) {
+        if (deliveries.values().stream().noneMatch(PartitionDelivery::awaitsAcknowledgements)) drained.complete(true);
+        else shard.loop().schedule(DRAIN_POLL_NS, () -> completeWhenDrained(drained));
     }
 
     private void scheduleCheck() {

@@ -88,6 +88,13 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         return !isUsed && !isLoading && !isReading && (state == null || state.isIdle());
     }
 
+    /// Whether a share session has records or is about to get some, or an acknowledgement is not stored yet.
+    boolean awaitsAcknowledgements() {
+        return isCurrent()
+                && state != null
+                && (isReading || !state.writer().isIdle() || members.hasSession(this::hasRecords));
+    }
+
     /// Gives available records to a member. If there are none, see [#await].
     Promise<AcquireResult> acquire(AcquireRequest request) {
         if (refusal != Errors.NONE) return Promise.completed(new AcquireResult.Refused(refusal));

@@ -1,6 +1,7 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.util.List;
@@ -31,6 +32,17 @@ public final class ShareDeliveries {
             metrics.removeUnused();
             scheduleRemoval(metrics);
         });
+    }
+
+    /// Gives share sessions no more records, because this node is about to stop. Kafka's clients can acknowledge
+    /// records only in the session in which they got them. Leases go on, since they hold at any leader.
+    ///
+    /// @return completes on the loop of `caller` when no session has records, and all acknowledgements are stored
+    public Promise<Boolean> drain(Shard caller) {
+        return Promise.allOf(
+                        shards.all(),
+                        shard -> shards.call(shard, caller, owner -> of(owner).drain(), () -> true))
+                .map(_ -> true);
     }
 
     /// Those of the partitions of `shard`; on its loop only.

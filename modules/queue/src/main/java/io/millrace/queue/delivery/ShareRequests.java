@@ -44,7 +44,7 @@ public final class ShareRequests {
         return isValid ? "" : "Invalid member id in the request.";
     }
 
-    ShareDeliveries deliveries() {
+    public ShareDeliveries deliveries() {
         return deliveries;
     }
 

@@ -349,4 +349,21 @@ class HeldUpGroupTest extends DeliveryNodeTest {
 
         assertEquals(2, Objects.requireNonNull(counts().deleted()).passed());
     }
+
+    @Test
+    void aStoppingNodeHandsOutNothingAndWaitsForAcknowledgements() {
+        append(1);
+        b.fetch(0);
+
+        var drained = requests.deliveries().drain(fixture.shard(1));
+        passSeconds(1);
+        append(1);
+        assertEquals(List.of(), a.fetch(0));
+        assertFalse(drained.isDone());
+
+        b.acknowledge(0, 0, ACCEPT);
+        passSeconds(1);
+        assertTrue(drained.isDone());
+        assertEquals(1, states.stateOf(FIRST).startOffset());
+    }
 }
