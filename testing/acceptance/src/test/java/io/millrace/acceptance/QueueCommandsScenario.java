@@ -235,4 +235,27 @@ class QueueCommandsScenario {
         awaitCounts(queue, "0 0 0 0 1");
         run(ExitCode.OK, "config set errors.deadletterqueue.group.enable=true --topic dlq.Q");
     }
+
+    @Test
+    void recordsThatAreDeletedUnreadAreCountedFromWhereTheGroupBegan() {
+        run(ExitCode.OK, "topic create Q-orders --partitions 1");
+        run(ExitCode.OK, "produce Q-orders a b c d e");
+        run(ExitCode.OK, "group reset-offsets Q-readers --topic Q-orders --to earliest --execute");
+        run(ExitCode.OK, "topic delete-records Q-orders --before 1 --yes");
+        run(ExitCode.OK, "queue create Q --topic Q-orders");
+
+        run(ExitCode.OK, "topic delete-records Q-orders --before 4 --yes");
+
+        assertShows("3 deleted unread", run(ExitCode.OK, "queue describe Q").out());
+        assertEquals(3, api.get("queues/" + queue).get("deleted_unread").asInt());
+        assertShows("lost 3 records of Q-orders", run(ExitCode.FAILED, "why Q").out());
+        assertShows(
+                "4 records deleted unread",
+                run(ExitCode.OK, "group describe Q-readers").out());
+        assertEquals(
+                4,
+                api.get("consumer-groups/" + queue + "-readers/offsets")
+                        .at("/offsets/0/deleted_unread")
+                        .asInt());
+    }
 }
