@@ -93,7 +93,7 @@ public final class CostSurvey {
         changes.removeIf(change -> change.resource().type() == ConfigResource.Type.GROUP
                 && deletedOffsets.containsKey(change.resource().name()));
         new SettingCosts(kafka, topics, costs, this::addCutoff).addAll(changes);
-        for (var topic : deletedTopics) if (!topics.isView(topic)) addCutoff(topic, Cutoff.ALL);
+        for (var topic : deletedTopics) if (!topics.isView(topic)) addCutoff(topic, Cutoff.Before.END);
         countRecords();
         countDelayedRecords();
         costs.addAll(

@@ -9,10 +9,10 @@ import java.util.function.IntToLongFunction;
 /// Which records of a topic a plan takes away. In each partition they are those before some offset.
 sealed interface Cutoff {
 
-    Cutoff ALL = new Before(_ -> Effect.END);
-
     /// @param offset by partition
-    record Before(IntToLongFunction offset) implements Cutoff {}
+    record Before(IntToLongFunction offset) implements Cutoff {
+        static final Before END = new Before(_ -> Effect.END);
+    }
 
     record OlderThan(long ageMs) implements Cutoff {}
 

@@ -135,7 +135,7 @@ final class RecordLosses {
         if (group == null || !groups.topicsOf(move.group()).contains(move.topic())) return;
         var reader = new Reader(group, move.topic());
         var skipped = unread(reader, move.topic(), each -> move.to().applyAsLong(each.partition()));
-        addUnread(reader, skipped, qualifier(move.topic(), Cutoff.ALL), "will be skipped");
+        addUnread(reader, skipped, qualifier(move.topic(), Cutoff.Before.END), "will be skipped");
     }
 
     /// Counts the deleted offsets of a group, and the records after them.
@@ -149,7 +149,7 @@ final class RecordLosses {
             var text = "%s in %s will be deleted".formatted(offsets.describe("", "offset"), topic);
             costs.add(new Cost(Kind.OFFSETS, reader.subject(), text, offsets.total()));
             var behind = unread(reader, topic, each -> isDeleted.test(each) ? Effect.END : 0);
-            addUnread(reader, behind, qualifier(topic, Cutoff.ALL), "may never be delivered");
+            addUnread(reader, behind, qualifier(topic, Cutoff.Before.END), "may never be delivered");
         });
     }
 
