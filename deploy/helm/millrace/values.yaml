@@ -100,7 +100,9 @@ monitoring:
 
 # Runs `millrace apply` after each installation and upgrade.
 apply:
-  # The lists of docs/apply.md: topics, views, queues, schemas, users, acls and quotas.
+  # The owner and the lists of docs/apply.md: topics, views, queues, schemas, users, acls and quotas.
   objects: {}
+  # Lets objects with an owner lose records or replicas.
+  allowLoss: false
   # A Secret with the variables that `password-env` names.
   passwordsSecret: ""

@@ -7,4 +7,4 @@ write_command_config "$SERVICE" "${CA_FILE:-/tmp/ca.pem}"
 
 echo "waiting for $SERVICE"
 until timeout 3 nc -w 2 "$SERVICE" 9092 </dev/null >/dev/null 2>&1; do sleep 2; done
-exec millrace apply --file /etc/millrace-apply/cluster.yaml --timeout 1m
+exec millrace apply --file /etc/millrace-apply/cluster.yaml --timeout 1m "$@"

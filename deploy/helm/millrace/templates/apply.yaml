@@ -33,7 +33,7 @@ spec:
         - name: apply
           {{- include "millrace.container" . | nindent 10 }}
             - {name: objects, mountPath: /etc/millrace-apply, readOnly: true}
-          args: [/etc/millrace-apply/apply.sh]
+          args: [/etc/millrace-apply/apply.sh{{ if .Values.apply.allowLoss }}, --allow-loss{{ end }}]
           env:
             - {name: SERVICE, value: {{ .Release.Name }}.{{ .Release.Namespace }}.svc}
             {{- include "millrace.loginEnv" . | nindent 12 }}

@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,14 +31,16 @@ class ApplyScenario {
     @TempDir
     Path directory;
 
+    private String owned = "";
     private String manual = "";
     private String user = "ops";
 
     @BeforeEach
     void writeFiles() throws IOException {
-        manual = Files.readString(Path.of("../../docs/apply.md"))
+        owned = Files.readString(Path.of("../../docs/apply.md"))
                 .split("```yaml\n", 2)[1]
                 .split("```", 2)[0];
+        manual = owned.replace("owner: shop\n", "");
         Files.writeString(directory.resolve("billing.txt"), "first password\r\n");
         Files.writeString(
                 directory.resolve("order.avsc"),
@@ -88,6 +92,83 @@ class ApplyScenario {
         apply(exported.replace("password-env: PASSWORD_BILLING", "password-file: billing.txt"))
                 .exits(0);
         assertEquals(exported, broker.run("export"));
+    }
+
+    @Test
+    void aFilePrunesOnlyWhatItsOwnerHas() throws IOException {
+        // pruning a denial waits for its user's connections
+        var shop = owned.replace("deny:", "allow:");
+        var nothing = "topics: []\nviews: []\nqueues: []\nschemas: []\nusers: []\nacls: []\nquotas: []\n";
+        apply(shop).exits(0);
+        broker.run("config set segment.ms=3600000 --topic orders");
+        broker.run("quota set --user billing producer_byte_rate=1000");
+        assertTrue(broker.run("topic describe orders").contains("owner       shop"));
+        var exported = broker.run("export --owner shop");
+        for (var unchosen : List.of("replicas", "backoff", "segment.ms", "ops"))
+            assertFalse(exported.contains(unchosen), exported);
+        for (var file : List.of(shop, exported, nothing, nothing + "owner: billing"))
+            assertEquals(UNCHANGED, apply(file, "--prune").exits(0).lines());
+
+        var shorter = shop.replace("retention.ms: 604800000", "segment.bytes: 50000000");
+        apply(shorter).exits(0);
+        assertEquals(
+                List.of("would change topic orders: reset retention.ms"),
+                apply(shorter, "--prune", "--dry-run").exits(0).lines());
+
+        broker.run("topic create other");
+        apply(nothing + "owner: shop", "--prune", "--yes", "--allow-loss").exits(0);
+        assertEquals(
+                "other",
+                broker.run("topic list")
+                        .lines()
+                        .skip(1)
+                        .map(line -> line.split(" ", 2)[0])
+                        .filter(name -> !name.startsWith("_"))
+                        .collect(Collectors.joining()));
+        assertTrue(broker.run("export --only quotas").contains("producer_byte_rate"));
+        broker.run("quota delete --user billing");
+        run("export", "--owner", "shop").exits(4);
+    }
+
+    @Test
+    void lossesAndHandoversNeedConsent() throws IOException {
+        var folder = Files.createDirectory(directory.resolve("shop"));
+        var first = Files.writeString(folder.resolve("a.yaml"), "owner: shop\ntopics: [{name: ledger}]")
+                .toString();
+        Files.writeString(folder.resolve("b.yml"), "owner: shop\ntopics: [{name: price-changelog}]");
+        Files.writeString(folder.resolve("schema.json"), "{\"type\": \"object\"}");
+        run("apply", "-f", folder.toString(), first).exits(0);
+        assertTrue(run("apply", "-f", first, "--prune", "--yes").exits(2).err().contains("it is from b.yml"));
+
+        broker.api.expect(200, "POST", "topics/ledger/messages", "{\"value\": \"paid\"}");
+        var shorter = "topics: [{name: ledger, config: {retention.ms: 30}}]";
+        assertRefused("owner: shop\n" + shorter, "--allow-loss", "--yes");
+        assertTrue(apply(shorter).exits(0).err().startsWith("loss: topic ledger"));
+
+        var billing = "owner: billing\ntopics: [{name: ledger}]";
+        assertRefused(billing, "line 2: topic ledger belongs to shop (a.yaml)");
+        apply(billing, "--take-from", "shop").exits(0);
+        run("apply", "-f", first).exits(1);
+    }
+
+    @Test
+    void whatToolsAndOtherUsersNeedIsNotPruned() throws IOException {
+        apply("""
+topics: [{name: acme.old}, {name: prices}, {name: acme.connect-offsets, config: {cleanup.policy: compact}}]
+schemas:
+- {subject: acme.counts-changelog-value, type: avro, schema: '"int"'}
+- {subject: prices-value, type: avro, schema: '"int"'}
+acls: [{user: acme, allow: tenant, resource: acme.}, {user: acme, allow: [read, describe-configs], resource: topic prices}]
+""").exits(0);
+        apply("owner: secret\ntopics: [{name: hidden}]").exits(0);
+        user = "acme";
+        broker.createUser(user);
+        assertEquals(
+                List.of("delete topic acme.old", "applied 1 change"),
+                apply("{topics: [], schemas: []}", "--prune", "--yes").exits(0).lines());
+        run("export", "--owner", "secret", "--only", "topics").exits(4);
+        assertRefused("owner: acme\ntopics: [{name: acme.new}, {name: prices}]", "alter-configs");
+        apply("owner: acme\nqueues: [{name: acme.jobs}]").exits(0);
     }
 
     @Test
@@ -173,12 +254,13 @@ class ApplyScenario {
 
     private CliRun apply(String text, String... options) throws IOException {
         var file = Files.writeString(directory.resolve("cluster.yaml"), text);
-        var words = Stream.of(
-                "apply",
-                "-f",
-                file.toString(),
-                "--command-config",
-                broker.commandConfig(user, directory).toString());
-        return CliRun.of(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+        return run(Stream.concat(Stream.of("apply", "-f", file.toString()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private CliRun run(String... words) throws IOException {
+        var login = Stream.of(
+                "--command-config", broker.commandConfig(user, directory).toString());
+        return CliRun.of(Stream.concat(Stream.of(words), login).toArray(String[]::new));
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DryRun;
-import io.millrace.client.security.Acls;
+import io.millrace.client.security.TypedAcls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.List;
@@ -42,6 +42,6 @@ final class AclAllow extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        return AclCreation.run(this, dryRun, new Acls.Create(acls, false), arguments.removalCommand());
+        return AclCreation.run(this, dryRun, new TypedAcls(acls), false, arguments.removalCommand());
     }
 }

@@ -7,8 +7,7 @@ import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.cli.query.UnknownNames;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
-import io.millrace.client.plan.Plan;
-import io.millrace.client.security.Acls;
+import io.millrace.client.security.TypedAcls;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.json.Json;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Adds the ACLs of `acl allow` and `acl deny`.
 final class AclCreation {
@@ -31,9 +31,10 @@ final class AclCreation {
     private AclCreation() {}
 
     /// @param undo the command that removes the ACLs
-    static int run(AdminCommand command, DryRun dryRun, Acls.Create creation, String undo) throws Exception {
-        if (!dryRun.run(command, Plan.of(creation))) return ExitCode.OK;
-        var acls = creation.acls();
+    static int run(AdminCommand command, DryRun dryRun, TypedAcls typed, boolean mayLockOut, String undo)
+            throws Exception {
+        if (!dryRun.run(command, typed.plan(mayLockOut))) return ExitCode.OK;
+        var acls = typed.all();
         var warnings = new ArrayList<>(unknownNames(command.kafka(), acls, undo));
         try {
             var settings = NodeAccessSettings.read(command.kafka());
@@ -46,8 +47,11 @@ final class AclCreation {
             if (!e.isMissingRight()) throw e;
         }
         if (command.json)
-            command.print(
-                    Json.object("created", acls.stream().map(AclFormat::toJson).toList(), "warnings", warnings));
+            command.print(Json.object(
+                    "created",
+                    acls.stream().map(AclFormat::toJson).toList(),
+                    "warnings",
+                    Stream.concat(typed.warnings().stream(), warnings.stream()).toList()));
         else acls.forEach(acl -> command.out().println(acl.toString()));
         warnings.forEach(warning -> command.noteWithCommand("warning: " + warning));
         return ExitCode.OK;

@@ -4,7 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.query.LastAdministratorOption;
-import io.millrace.client.security.Acls;
+import io.millrace.client.security.TypedAcls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.List;
@@ -37,6 +37,6 @@ final class AclDeny extends AdminCommand {
     @Override
     public int execute() throws Exception {
         return AclCreation.run(
-                this, dryRun, new Acls.Create(acls, lastAdministrator.isConfirmed()), arguments.removalCommand());
+                this, dryRun, new TypedAcls(acls), lastAdministrator.isConfirmed(), arguments.removalCommand());
     }
 }

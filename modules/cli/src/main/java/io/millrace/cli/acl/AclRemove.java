@@ -8,6 +8,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.LastAdministratorOption;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.security.Acls;
+import io.millrace.client.security.TypedAcls;
 import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
@@ -46,7 +47,7 @@ final class AclRemove extends AdminCommand {
     @Override
     public void validate() throws CommandException {
         if (arguments.right == null) return;
-        for (var permission : Permission.values()) named.addAll(arguments.acls(permission));
+        for (var permission : Permission.values()) named.addAll(new TypedAcls(arguments.acls(permission)).all());
     }
 
     @Override

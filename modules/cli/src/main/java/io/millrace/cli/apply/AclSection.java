@@ -8,25 +8,37 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.security.Acls;
+import io.millrace.client.security.TypedAcls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// The list `acls`. An entry has the arguments of `acl allow` or `acl deny`.
 final class AclSection implements Section {
 
-    private final Entry top;
+    private final AppliedFiles files;
+    private final Map<Entry, TypedAcls> entries = new LinkedHashMap<>();
     private final Set<Acl> wanted = new LinkedHashSet<>();
 
-    AclSection(Entry top) throws CommandException {
-        this.top = top;
-        for (var entry : top.entries("acls")) wanted.addAll(read(entry));
+    AclSection(AppliedFiles files) throws CommandException {
+        this.files = files;
+        for (var entry : files.entries("acls")) {
+            var acls = new TypedAcls(read(entry));
+            // scripts may rely on the acceptance of files without an owner
+            if (!files.ownerOf(entry).isEmpty() && !acls.problems().isEmpty())
+                throw entry.invalid(acls.problems().getFirst());
+            entries.put(entry, acls);
+            wanted.addAll(acls.all());
+        }
     }
 
     static List<Acl> read(Entry entry) throws CommandException {
@@ -35,7 +47,7 @@ final class AclSection implements Section {
         var permission = entry.has("allow") ? Acl.Permission.ALLOW : Acl.Permission.DENY;
         var user = entry.required("user");
         var resource =
-                entry.has("resource") ? List.of(entry.required("resource").split(" ", 2)) : List.<String>of();
+                entry.has("resource") ? List.of(entry.required("resource").split("\\h", 2)) : List.<String>of();
         var group = entry.has("group") ? entry.required("group") : null;
         var host = entry.has("host") ? entry.required("host") : Acl.ANY_HOST;
         var isPrefix = entry.flag("prefix");
@@ -64,27 +76,36 @@ final class AclSection implements Section {
     @Override
     public void plan(Changes changes) throws Exception {
         if (wanted.isEmpty()) return;
-        changes.add(top.entries("acls").getFirst(), () -> {
-            var missing = new LinkedHashSet<>(wanted);
+        var missing = new LinkedHashSet<>(wanted);
+        changes.add(files.entries("acls").getFirst(), () -> {
             Acls.read(changes.kafka()).forEach(missing::remove);
             return missing.isEmpty() ? Plan.of() : Plan.of(new Acls.Create(List.copyOf(missing), false));
         });
+        for (var entry : entries.entrySet()) {
+            for (var warning : entry.getValue().warnings())
+                changes.warn(entry.getKey().place() + ": " + warning);
+            for (var acl : entry.getValue().all())
+                changes.claims().declare(entry.getKey(), OwnedObject.acl(acl), !missing.contains(acl), Set.of());
+        }
     }
 
     @Override
     public void prune(Changes changes) throws Exception {
-        if (!top.has("acls")) return;
+        if (!files.has("acls")) return;
         var self = changes.kafka().user();
         var others = new ArrayList<>(Acls.readIfEnabled(changes.kafka()));
-        others.removeAll(wanted);
+        others.removeIf(acl -> wanted.contains(acl) || !changes.claims().mayPrune("acls", OwnedObject.acl(acl)));
         if (others.removeIf(acl -> acl.principal().equals(self)))
             changes.warn("the ACLs of %s stay: it runs this command".formatted(self));
         if (self.equals(RequestSender.UNKNOWN_USER)
                 && others.stream().anyMatch(acl -> acl.resources().type() == ResourceType.CLUSTER))
             changes.warn(
                     "an ACL for the cluster is deleted, and it is unknown whether it is yours: you have not logged in with a password");
-        if (top.has("users") && !others.stream().allMatch(Acl::isAllowing)) changes.add(Plan.of(new AwaitLogouts()));
-        if (!others.isEmpty()) changes.add(Plan.of(new Acls.Delete(others, false)));
+        var wait = files.has("users") && !others.stream().allMatch(Acl::isAllowing)
+                ? Plan.of(new AwaitLogouts())
+                : Plan.of();
+        changes.prune(
+                others.stream().map(OwnedObject::acl).toList(), wait.then(Plan.of(new Acls.Delete(others, false))));
     }
 
     /// Nodes close the connections of a deleted user within 5 seconds. Until then its denials must hold.
@@ -100,8 +121,11 @@ final class AclSection implements Section {
         }
     }
 
-    static List<?> export(RequestSender kafka) throws IOException, InterruptedException {
-        return Acls.readIfEnabled(kafka).stream().map(AclSection::entry).toList();
+    static List<?> export(RequestSender kafka, Selection selection) throws IOException, InterruptedException {
+        return Acls.readIfEnabled(kafka).stream()
+                .filter(acl -> selection.includes(OwnedObject.acl(acl)))
+                .map(AclSection::entry)
+                .toList();
     }
 
     /// With `prefix`, the name is taken as it is. That is for the patterns that the commands cannot express.

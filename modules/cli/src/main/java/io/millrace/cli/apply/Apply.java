@@ -5,13 +5,11 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
-import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.schema.RegistryConnection;
 import io.millrace.cli.schema.RegistryOptions;
+import io.millrace.client.FieldNames;
 import io.millrace.json.Json;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +28,7 @@ import picocli.CommandLine.Option;
             "",
             "Everything is checked before the first change. A second run changes nothing. See docs/apply.md.",
             "Example: millrace apply -f cluster.yaml --dry-run",
-            "JSON: {\"dryRun\",\"steps\":[],\"warnings\":[]}"
+            "JSON: {\"dryRun\",\"steps\":[],\"warnings\":[],\"costs\":[]}"
         })
 public final class Apply extends AdminCommand {
 
@@ -39,12 +37,24 @@ public final class Apply extends AdminCommand {
     @Option(
             names = {"-f", "--file"},
             required = true,
+            arity = "1..*",
             paramLabel = "FILE",
-            description = "The file; - for standard input.")
-    private Path file = Path.of("");
+            description = "Files, or folders with files; - for standard input.")
+    private List<Path> paths = new ArrayList<>();
 
     @Option(names = "--prune", description = "Also delete what the lists of the file lack, after a confirmation.")
     private boolean prune;
+
+    @Option(
+            names = "--allow-loss",
+            description = "Accept the losses that the plan lists; files with an owner need it in a script.")
+    private boolean allowsLoss;
+
+    @Option(
+            names = "--take-from",
+            paramLabel = "OWNER",
+            description = "Take the declared objects over from this owner.")
+    private List<String> formerOwners = new ArrayList<>();
 
     @Mixin
     private final DryRun dryRun = new DryRun();
@@ -57,10 +67,10 @@ public final class Apply extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var top = read();
-        top.allow(LISTS);
-        try (var schemas = top.has("schemas") ? registry.connect(context(), admin()) : null) {
-            apply(() -> plan(top, schemas));
+        var files = AppliedFiles.read(paths, context().in());
+        if (prune) files.requireAllOwnersOrNone();
+        try (var schemas = files.has("schemas") ? registry.connect(context(), admin()) : null) {
+            apply(() -> plan(files, schemas), files.hasOwners());
         }
         return ExitCode.OK;
     }
@@ -70,14 +80,17 @@ public final class Apply extends AdminCommand {
 
     /// Schemas are first, because earlier steps can make the registry refuse them. Limits come before permissions,
     /// and permissions before passwords.
-    private Planned plan(Entry top, @Nullable RegistryConnection schemas) throws Exception {
-        var acls = new AclSection(top);
-        var users = new UserSection(top, context().environment(), new PasswordCheck(admin()));
+    private Planned plan(AppliedFiles files, @Nullable RegistryConnection schemas) throws Exception {
+        var acls = new AclSection(files);
+        var users = new UserSection(files, context().environment(), new PasswordCheck(admin()));
         var sections = new ArrayList<Section>();
-        if (schemas != null) sections.add(new SchemaSection(top, schemas));
-        sections.addAll(List.of(new QuotaSection(top), new TopicSection(top), acls, users));
-        var changes = new Changes(this);
-        for (var section : sections) section.plan(changes);
+        if (schemas != null) sections.add(new SchemaSection(files, schemas));
+        sections.addAll(List.of(new QuotaSection(files), new TopicSection(files), acls, users));
+        var changes = new Changes(this, new Claims(files, formerOwners, kafka()));
+        for (var section : sections) {
+            section.plan(changes);
+            changes.add(changes.claims().drain());
+        }
         int additions = changes.plan().descriptions().size();
         // a user is deleted before the ACLs that deny it something
         Collections.swap(sections, sections.indexOf(acls), sections.indexOf(users));
@@ -85,39 +98,45 @@ public final class Apply extends AdminCommand {
         return new Planned(changes, additions);
     }
 
-    private void apply(Callable<Planned> planning) throws Exception {
+    private void apply(Callable<Planned> planning, boolean hasOwners) throws Exception {
         var planned = planning.call();
         var changes = planned.changes();
         var plan = changes.plan();
         var steps = plan.descriptions();
+        var costs = changes.costs();
+        costs.lines().forEach(this::note);
+        boolean needsConsent = costs.hasLoss() && !allowsLoss && !dryRun.isSet();
+        if (needsConsent && hasOwners && !confirmation.asks(context()))
+            throw CommandException.usage(
+                    "the files cause a loss; nothing was changed",
+                    "see the steps with --dry-run; if the loss is meant, add --allow-loss");
         if (!json) steps.forEach(step -> out().println(dryRun.isSet() ? "would " + step : step));
         plan.warnings().forEach(warning -> noteWithCommand("warning: " + warning));
         if (!dryRun.isSet()) {
             var deletions = steps.subList(planned.additions(), steps.size());
             if (json) deletions.forEach(this::note);
-            if (!deletions.isEmpty())
+            if (!deletions.isEmpty() || (needsConsent && confirmation.asks(context())))
                 confirmation.require(
                         context(),
-                        "Apply this, with %s of --prune? Deleted records are lost permanently."
-                                .formatted(CountFormat.format(deletions.size(), "step")),
+                        deletions.isEmpty()
+                                ? "Apply this, with its losses?"
+                                : "Apply this, with %s of --prune? Deleted records are lost permanently."
+                                        .formatted(CountFormat.format(deletions.size(), "step")),
                         steps,
                         () -> planning.call().changes().plan().descriptions());
             changes.run();
         }
-        if (json) print(Json.object("dryRun", dryRun.isSet(), "steps", steps, "warnings", plan.warnings()));
+        if (json)
+            print(Json.object(
+                    "dryRun",
+                    dryRun.isSet(),
+                    "steps",
+                    steps,
+                    "warnings",
+                    plan.warnings(),
+                    "costs",
+                    costs.toJson(FieldNames.CAMEL_CASE)));
         else if (steps.isEmpty()) out().println("nothing to change");
         else if (!dryRun.isSet()) out().println("applied " + CountFormat.format(steps.size(), "change"));
-    }
-
-    private Entry read() throws CommandException {
-        try {
-            if (file.toString().equals("-"))
-                return ClusterFile.read(Path.of("standard input"), context().in());
-            try (var in = Files.newInputStream(file)) {
-                return ClusterFile.read(file, in);
-            }
-        } catch (IOException e) {
-            throw ErrorExplanation.ofFile(e, file);
-        }
     }
 }

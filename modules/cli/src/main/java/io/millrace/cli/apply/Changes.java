@@ -4,18 +4,26 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.cost.CostSurvey;
+import io.millrace.client.plan.Costs;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The plans of a file, in a row. Each plan is checked when it is added, and no plan runs before all are added.
@@ -28,16 +36,22 @@ final class Changes {
 
     private final AdminCommand command;
     private final RequestSender kafka;
+    private final Claims claims;
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    Changes(AdminCommand command) throws Exception {
+    Changes(AdminCommand command, Claims claims) throws Exception {
+        this.claims = claims;
         this.command = command;
         this.kafka = command.kafka();
     }
 
     RequestSender kafka() {
         return kafka;
+    }
+
+    Claims claims() {
+        return claims;
     }
 
     /// An error names the line of the entry.
@@ -66,6 +80,38 @@ final class Changes {
                                 Stream.concat(earlier.stream(), next.stream()).toList()));
             else steps.add(step);
         }
+    }
+
+    /// Adds a plan of `--prune`, unless the user lacks a permission for it. Returns whether it was added.
+    boolean prune(List<OwnedObject> objects, Plan plan) throws IOException, InterruptedException {
+        if (plan.steps().isEmpty() || objects.isEmpty()) return false;
+        try {
+            add(plan);
+        } catch (ClientException e) {
+            if (!e.isMissingRight()) throw e;
+            for (var object : objects)
+                warn("%s stays: %s".formatted(object, e.failure().detail()));
+            return false;
+        }
+        objects.forEach(claims::onPruned);
+        return true;
+    }
+
+    /// Removes the names of what the user may not delete, with a warning.
+    void retainPermitted(Collection<String> names, String noun, Function<String, Permission> needed)
+            throws IOException, InterruptedException {
+        var missing = new HashSet<>(
+                PermissionCheck.missing(kafka, names.stream().map(needed).toList()));
+        for (var name : List.copyOf(names)) {
+            if (!missing.contains(needed.apply(name))) continue;
+            names.remove(name);
+            warn("%s %s stays: you may not delete it".formatted(noun, name));
+        }
+    }
+
+    Costs costs() throws InterruptedException {
+        return new Costs(Stream.concat(CostSurvey.of(kafka, plan()).all().stream(), claims.losses().stream())
+                .toList());
     }
 
     private static int partitions(List<TopicSpec> topics) {

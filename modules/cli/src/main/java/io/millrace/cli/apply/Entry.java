@@ -150,6 +150,10 @@ final class Entry {
         }
     }
 
+    Path file() {
+        return file;
+    }
+
     String place() {
         return ClusterFile.place(file, node.getStartMark());
     }

@@ -3,6 +3,7 @@ package io.millrace.cli.apply;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.schema.RegistryConnection;
+import io.millrace.model.owner.OwnedObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,8 +44,10 @@ record ExistingSchemas(RegistryConnection registry) {
     }
 
     /// A version that today's level would refuse is between entries that turn the check off and on again.
-    List<?> export() throws CommandException {
-        var all = all();
+    List<?> export(Selection selection) throws CommandException {
+        var all = all().stream()
+                .filter(version -> selection.includes(OwnedObject.subject(version.subject())))
+                .toList();
         var referenced = all.stream()
                 .flatMap(version -> version.references().stream())
                 .map(Version::address)

@@ -12,14 +12,15 @@ import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// The topics, views and queues that the user may see, before the first change.
 final class ExistingTopics {
 
-    /// The topics of the cluster and its tools, dead-letter topics, and the topics of Kafka Streams.
-    private static final Pattern AUTOMATIC = Pattern.compile(
-            "_.*|dlq\\..*|.*-(changelog|repartition|subscription-(registration|response)-.*topic)",
+    /// The internal topics of Kafka Streams. Foreign-key joins add suffixes in the names of their subjects.
+    static final Pattern STREAMS = Pattern.compile(
+            ".*-(changelog|repartition|subscription-(registration|response)-.*topic(-(fk|pk|vh))?)",
             Pattern.CASE_INSENSITIVE);
 
     private final RequestSender kafka;
@@ -39,6 +40,9 @@ final class ExistingTopics {
 
     /// The topics of each share group. Null until it is needed.
     private @Nullable SortedMap<String, List<String>> shareGroups;
+
+    /// The link of each mirror. Null until it is needed.
+    private @Nullable Map<String, String> links;
 
     ExistingTopics(RequestSender kafka) throws IOException, InterruptedException {
         this.kafka = kafka;
@@ -54,10 +58,21 @@ final class ExistingTopics {
         return Objects.requireNonNull(topics.get(topic)).partitions().size();
     }
 
+    /// Null if the topic follows the cluster's default.
+    @Nullable
+    Integer chosenReplicas(String topic) throws IOException, InterruptedException {
+        var factor = Setting.valueIn(settings(topic), TopicSettings.REPLICATION_FACTOR);
+        return factor.matches("[0-9]+") ? Integer.valueOf(factor) : null;
+    }
+
+    boolean isCompacted(String topic) throws IOException, InterruptedException {
+        return Setting.valueIn(settings(topic), TopicSettings.CLEANUP_POLICY).contains("compact");
+    }
+
     /// A partition that moves has more replicas for a while, so the setting counts, or else the lowest number.
     int replicas(String topic) throws IOException, InterruptedException {
-        var factor = Setting.valueIn(settings(topic), TopicSettings.REPLICATION_FACTOR);
-        if (factor.matches("[0-9]+")) return Integer.parseInt(factor);
+        var chosen = chosenReplicas(topic);
+        if (chosen != null) return chosen;
         return Objects.requireNonNull(topics.get(topic)).partitions().stream()
                 .mapToInt(partition -> partition.replicaNodes().size())
                 .min()
@@ -89,15 +104,31 @@ final class ExistingTopics {
         return topics.keySet();
     }
 
-    /// The topics and views that `export` writes and `--prune` deletes. Mirrors belong to their links.
-    List<String> managed() throws IOException, InterruptedException {
-        var names = new TreeSet<>(topics.keySet());
-        names.removeIf(AUTOMATIC.asMatchPredicate());
+    /// Why `export` does not write a topic, and `--prune` does not delete it.
+    ///
+    /// @param hasOwner then a file has declared it, whatever its name suggests
+    Optional<String> whyUnmanaged(String topic, boolean hasOwner) throws IOException, InterruptedException {
+        if (links().containsKey(topic)) return Optional.of("it is a mirror of link " + links().get(topic));
+        if (topic.equals("_schemas")) return Optional.of("it belongs to the schema registry");
+        if (hasOwner) return Optional.empty();
+        if (topic.startsWith("_")) return Optional.of("it is named like the topic of a tool");
+        if (topic.toLowerCase(Locale.ROOT).startsWith("dlq."))
+            return Optional.of("it is named like a dead-letter topic");
+        return STREAMS.matcher(topic).matches()
+                ? Optional.of("it is named like a topic of Kafka Streams")
+                : Optional.empty();
+    }
+
+    private Map<String, String> links() throws IOException, InterruptedException {
+        if (links != null) return links;
+        var found = new HashMap<String, String>();
         // a tenant may not see links
         if (seesCluster())
             for (var link : new LinkRequests(kafka).list())
-                for (var mirror : link.mirrors()) if (!mirror.state().isDetached()) names.remove(mirror.topic());
-        return List.copyOf(names);
+                for (var mirror : link.mirrors())
+                    if (!mirror.state().isDetached()) found.put(mirror.topic(), link.name());
+        links = found;
+        return found;
     }
 
     SortedMap<String, List<String>> shareGroups() throws IOException, InterruptedException {

@@ -4,9 +4,13 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.schema.RegistryOptions;
+import io.millrace.client.config.Owners;
+import io.millrace.model.owner.Ownership;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,6 +31,9 @@ public final class Export extends AdminCommand {
             description = "Only these lists, such as topics,queues.")
     private List<String> lists = new ArrayList<>(Apply.LISTS);
 
+    @Option(names = "--owner", paramLabel = "NAME", description = "Only what this owner has, as a file of that owner.")
+    private @Nullable String owner;
+
     @Mixin
     private final RegistryOptions registry = new RegistryOptions();
 
@@ -42,9 +49,20 @@ public final class Export extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var tree = new LinkedHashMap<String, Object>();
+        var notes = new LinkedHashSet<String>();
+        var selection = new Selection(Owners.read(kafka()).orElseGet(TreeMap::new), owner, notes::add);
+        var owners = selection.owners().values().stream()
+                .map(Ownership::owner)
+                .distinct()
+                .sorted()
+                .toList();
+        var advice = owners.isEmpty() ? null : "--owner selects one of " + String.join(", ", owners);
+        if (owner != null && !owners.contains(owner)) throw CommandException.notFound(owner + " owns nothing", advice);
+        if (owner != null) tree.put("owner", owner);
+        else if (advice != null) selection.leaveOut("the owners", advice);
         for (var list : lists) {
             try {
-                tree.put(list, entries(list, admin()));
+                tree.put(list, entries(list, admin(), selection));
             } finally {
                 if (!tree.containsKey(list))
                     note("the %s cannot be exported; --only selects other lists".formatted(list));
@@ -52,6 +70,8 @@ public final class Export extends AdminCommand {
         }
         if (json) print(tree);
         else ClusterFile.write(tree).lines().forEach(out()::println);
+        out().flush();
+        notes.forEach(this::note);
         return ExitCode.OK;
     }
 
@@ -60,17 +80,17 @@ public final class Export extends AdminCommand {
         return topics;
     }
 
-    private List<?> entries(String list, Admin admin) throws Exception {
+    private List<?> entries(String list, Admin admin, Selection selection) throws Exception {
         return switch (list) {
-            case "topics" -> TopicEntry.export(topics());
-            case "views" -> ViewEntry.export(topics());
-            case "queues" -> QueueEntry.export(topics());
-            case "users" -> UserSection.export(kafka());
-            case "acls" -> AclSection.export(kafka());
-            case "quotas" -> QuotaSection.export(kafka());
+            case "topics" -> TopicEntry.export(topics(), selection);
+            case "views" -> ViewEntry.export(topics(), selection);
+            case "queues" -> QueueEntry.export(topics(), selection);
+            case "users" -> UserSection.export(kafka(), selection);
+            case "acls" -> AclSection.export(kafka(), selection);
+            case "quotas" -> QuotaSection.export(kafka(), selection);
             default -> {
                 try (var schemas = registry.connect(context(), admin)) {
-                    yield new ExistingSchemas(schemas).export();
+                    yield new ExistingSchemas(schemas).export(selection);
                 }
             }
         };

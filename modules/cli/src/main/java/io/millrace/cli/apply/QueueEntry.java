@@ -15,6 +15,7 @@ import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,17 +136,24 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         return config;
     }
 
-    static List<?> export(ExistingTopics existing) throws IOException, InterruptedException {
+    static List<?> export(ExistingTopics existing, Selection selection) throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
         for (var name : existing.shareGroups().keySet()) {
+            if (!selection.includes(OwnedObject.queue(name))) continue;
             var queue = existing.queue(name).orElse(null);
-            if (queue == null) continue;
+            if (queue == null) {
+                selection.leaveOut("queue " + name, "only its workers have made it");
+                continue;
+            }
+            for (var topic : existing.shareGroups().getOrDefault(name, List.of()))
+                if (!topic.equals(queue.topicName()))
+                    selection.leaveOut("topic %s of queue %s".formatted(topic, name), "an entry has one topic");
             var settings = queue.settings();
             entries.add(ClusterFile.entry(
                     "name", name,
                     "topic", queue.topic(),
                     "partitions", queue.partitions(),
-                    "replicas", queue.topic() == null ? existing.replicas(name) : null,
+                    "replicas", queue.topic() == null ? existing.chosenReplicas(name) : null,
                     "retries", settings.retries(),
                     "backoff", time(settings.backoffMs()),
                     "max-backoff", time(settings.maxBackoffMs()),
@@ -155,14 +163,14 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                     "ttl", time(settings.ttlMs()),
                     "delay", time(settings.delayMs()),
                     "keep-dead", time(settings.deadRetentionMs()),
-                    "config", queue.topic() == null ? exportedConfig(existing, name) : null));
+                    "config", queue.topic() == null ? exportedConfig(existing, name, selection) : null));
         }
         return entries;
     }
 
-    private static Map<String, Object> exportedConfig(ExistingTopics existing, String topic)
+    private static Map<String, Object> exportedConfig(ExistingTopics existing, String topic, Selection selection)
             throws IOException, InterruptedException {
-        var config = furtherConfig(existing, topic);
+        var config = selection.settings(OwnedObject.topic(topic), furtherConfig(existing, topic));
         var consumers = existing.consumers(topic);
         if (consumers.size() > 1) config.put(TopicEntry.CONSUMERS, String.join(",", consumers));
         return TopicEntry.export(config);

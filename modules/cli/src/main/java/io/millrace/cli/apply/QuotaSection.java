@@ -5,14 +5,15 @@ import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.quota.QuotaLimits;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.security.Acls;
 import io.millrace.client.security.Quotas;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,9 @@ final class QuotaSection implements Section {
     private final boolean isListed;
     private final Map<Quotas.Entity, Wanted> wanted = new LinkedHashMap<>();
 
-    /// The quotas of the file, by their entities as the cluster spells them.
-    private final Map<Quotas.Entity, Set<String>> kept = new HashMap<>();
-
-    QuotaSection(Entry top) throws CommandException {
-        isListed = top.has("quotas");
-        for (var entry : top.entries("quotas")) {
+    QuotaSection(AppliedFiles files) throws CommandException {
+        isListed = files.has("quotas");
+        for (var entry : files.entries("quotas")) {
             entry.allow(
                     Stream.concat(TARGETS.stream(), QuotaLimits.NAMES.stream()).toList());
             var entity = entity(entry);
@@ -48,10 +46,15 @@ final class QuotaSection implements Section {
             boolean isDefault = Boolean.TRUE.equals(entry.flag("default-" + type));
             if (isDefault && entry.has(type))
                 throw entry.invalid("%s cannot be combined with default-%1$s".formatted(type));
-            if (isDefault || entry.has(field(type))) names.put(type, entry.text(field(type)));
+            if (isDefault || entry.has(field(type))) names.put(type, storedName(type, entry.text(field(type))));
         }
         if (names.isEmpty()) throw entry.invalid("a quota needs one of " + String.join(", ", TARGETS));
         return new Quotas.Entity(names);
+    }
+
+    /// An address has several spellings. The cluster refuses an invalid address.
+    private static @Nullable String storedName(String type, @Nullable String name) {
+        return name != null && type.equals("ip") ? Acls.address(name).orElse(name) : name;
     }
 
     private static Map<String, Double> limits(Entry entry) throws CommandException {
@@ -74,16 +77,21 @@ final class QuotaSection implements Section {
 
     @Override
     public void plan(Changes changes) throws Exception {
-        for (var quota : wanted.values())
-            changes.add(quota.entry(), () -> {
-                var changed = new TreeMap<>(quota.limits());
-                Quotas.read(changes.kafka(), quota.entity()).limits().forEach((entity, present) -> {
-                    if (entity.names().size() != quota.entity().names().size()) return;
-                    kept.put(entity, quota.limits().keySet());
-                    present.forEach(changed::remove);
-                });
-                return changed.isEmpty() ? Plan.of() : Plan.of(new Quotas.Change(quota.entity(), changed));
-            });
+        if (wanted.isEmpty()) return;
+        var all = Quotas.read(changes.kafka(), Quotas.Entity.ANY).limits();
+        for (var quota : wanted.values()) {
+            var present = all.get(quota.entity());
+            changes.claims()
+                    .declare(
+                            quota.entry(),
+                            OwnedObject.quota(quota.entity().names()),
+                            present != null,
+                            quota.limits().keySet());
+            var changed = new TreeMap<>(quota.limits());
+            if (present != null) present.forEach(changed::remove);
+            if (!changed.isEmpty())
+                changes.add(quota.entry(), () -> Plan.of(new Quotas.Change(quota.entity(), changed)));
+        }
     }
 
     @Override
@@ -91,16 +99,25 @@ final class QuotaSection implements Section {
         if (!isListed) return;
         for (var present :
                 Quotas.read(changes.kafka(), Quotas.Entity.ANY).limits().entrySet()) {
+            var quota = OwnedObject.quota(present.getKey().names());
+            if (!changes.claims().mayPrune("quotas", quota)) continue;
+            var kept = wanted.get(present.getKey());
             var removed = new TreeMap<String, @Nullable Double>();
             for (var name : present.getValue().keySet())
-                if (!kept.getOrDefault(present.getKey(), Set.of()).contains(name)) removed.put(name, null);
-            if (!removed.isEmpty()) changes.add(Plan.of(new Quotas.Change(present.getKey(), removed)));
+                if ((kept == null || !kept.limits().containsKey(name))
+                        && changes.claims().mayReset(quota, name)) removed.put(name, null);
+            if (!removed.isEmpty())
+                changes.prune(List.of(quota), Plan.of(new Quotas.Change(present.getKey(), removed)));
         }
     }
 
-    static List<?> export(RequestSender kafka) throws IOException, InterruptedException {
+    static List<?> export(RequestSender kafka, Selection selection) throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
-        Quotas.read(kafka, Quotas.Entity.ANY).limits().forEach((entity, limits) -> {
+        Quotas.read(kafka, Quotas.Entity.ANY).limits().forEach((entity, all) -> {
+            var quota = OwnedObject.quota(entity.names());
+            if (!selection.includes(quota)) return;
+            var limits = selection.settings(quota, all);
+            if (limits.isEmpty()) return;
             var entry = new LinkedHashMap<String, Object>();
             for (var type : Quotas.TYPES) {
                 var name = entity.names().get(type);

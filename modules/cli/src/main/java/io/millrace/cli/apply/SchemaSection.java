@@ -12,6 +12,7 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The list `schemas`. An entry is a version of a subject; versions are registered in the order of the file.
@@ -62,10 +64,10 @@ final class SchemaSection implements Section {
     /// The subjects that earlier steps add versions to.
     private final Set<String> changed = new HashSet<>();
 
-    SchemaSection(Entry top, RegistryConnection registry) throws CommandException {
+    SchemaSection(AppliedFiles files, RegistryConnection registry) throws CommandException {
         this.registry = registry;
         this.existing = new ExistingSchemas(registry);
-        for (var entry : top.entries("schemas")) {
+        for (var entry : files.entries("schemas")) {
             entry.allow(List.of("subject", "version", "file", "schema", "type", "references", "compatibility"));
             var subject = entry.required("subject");
             var level = entry.oneOf("compatibility", LEVELS);
@@ -98,6 +100,7 @@ final class SchemaSection implements Section {
     /// A level holds from its entry on. A subject ends with the level of its last entry that has a level.
     @Override
     public void plan(Changes changes) throws Exception {
+        declare(changes.claims());
         var last = new HashMap<String, Wanted>();
         for (var wanted : entries) last.put(wanted.subject(), wanted);
         var wantedLevels = new HashMap<String, String>();
@@ -119,6 +122,16 @@ final class SchemaSection implements Section {
                         ? plan
                         : plan.then(registration(wanted, missing, plannedLevels.containsKey(subject)));
             });
+    }
+
+    /// An entry without a schema claims only a subject that exists.
+    private void declare(Claims claims) throws CommandException {
+        var subjects = new HashSet<>((List<?>) registry.get("/subjects"));
+        for (var wanted : entries) {
+            var subject = OwnedObject.subject(wanted.subject());
+            boolean exists = subjects.contains(subject.name());
+            if (exists || wanted.schema() != null) claims.declare(wanted.entry(), subject, exists, Set.of());
+        }
     }
 
     private Step setLevel(String subject, String level) {
@@ -195,11 +208,20 @@ final class SchemaSection implements Section {
     public void prune(Changes changes) throws Exception {
         var kept = new HashSet<String>();
         for (var wanted : entries) {
-            kept.add(wanted.subject());
+            kept.add(OwnedObject.subject(wanted.subject()).name());
             if (wanted.schema() != null)
                 for (var reference : wanted.schema().references()) kept.add(reference.subject());
         }
         var all = existing.all().reversed();
+        var undeclared = new TreeSet<String>();
+        for (var version : all)
+            if (!kept.contains(version.subject()) && mayPrune(changes.claims(), version.subject()))
+                undeclared.add(version.subject());
+        changes.retainPermitted(
+                undeclared,
+                "subject",
+                subject -> needs(Operation.ALTER, subject).getFirst());
+        for (var version : all) if (!undeclared.contains(version.subject())) kept.add(version.subject());
         for (int before = -1; before < kept.size(); ) {
             before = kept.size();
             for (var version : all)
@@ -209,17 +231,28 @@ final class SchemaSection implements Section {
         for (var version : all) {
             var subject = version.subject();
             if (!kept.contains(subject))
-                changes.add(Plan.of(new Change(
-                        "delete version %d of subject %s".formatted(version.number(), subject),
-                        needs(Operation.ALTER, subject),
-                        () -> registry.send(
-                                "DELETE", path("/subjects/%s/versions/", subject) + version.number(), null))));
+                changes.prune(
+                        List.of(OwnedObject.subject(subject)),
+                        Plan.of(new Change(
+                                "delete version %d of subject %s".formatted(version.number(), subject),
+                                needs(Operation.ALTER, subject),
+                                () -> registry.send(
+                                        "DELETE", path("/subjects/%s/versions/", subject) + version.number(), null))));
         }
     }
 
-    /// The ACLs of a topic hold for its subjects, in every context.
+    /// Applications register subjects themselves: those of Kafka Streams, and those of an owner's topics, stay.
+    private static boolean mayPrune(Claims claims, String name) {
+        var subject = OwnedObject.subject(name);
+        var topic = OwnedObject.topicOfSubject(name);
+        boolean isOfApplication = claims.ownerOf(subject).isEmpty()
+                && (ExistingTopics.STREAMS.matcher(topic).matches()
+                        || !claims.ownerOf(OwnedObject.topic(topic)).isEmpty());
+        return !isOfApplication && claims.mayPrune("schemas", subject);
+    }
+
     private static List<Permission> needs(Operation operation, String subject) {
-        return List.of(Permission.onTopic(operation, subject.replaceAll("^:[^:]*:|(?<=.)-(key|value)$", "")));
+        return List.of(Permission.onTopic(operation, OwnedObject.topicOfSubject(subject)));
     }
 
     @FunctionalInterface

@@ -7,6 +7,6 @@ interface Section {
     /// Adds what creates and changes the objects.
     void plan(Changes changes) throws Exception;
 
-    /// Adds what deletes the other objects of their kind. A list that the file does not have deletes nothing.
+    /// Adds what deletes the other objects of their kind. [Claims] decides which of them belong to the files.
     void prune(Changes changes) throws Exception;
 }

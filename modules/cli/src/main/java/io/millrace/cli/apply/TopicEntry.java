@@ -9,6 +9,7 @@ import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -104,15 +105,15 @@ record TopicEntry(
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    static List<?> export(ExistingTopics existing) throws IOException, InterruptedException {
+    static List<?> export(ExistingTopics existing, Selection selection) throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
-        for (var name : existing.managed())
+        for (var name : selection.topics(existing))
             if (existing.view(name).isEmpty() && !existing.isOfQueue(name))
                 entries.add(ClusterFile.entry(
                         "name", name,
                         "partitions", existing.partitions(name),
-                        "replicas", existing.replicas(name),
-                        "config", export(existing.config(name))));
+                        "replicas", existing.chosenReplicas(name),
+                        "config", export(selection.settings(OwnedObject.topic(name), existing.config(name)))));
         return entries;
     }
 

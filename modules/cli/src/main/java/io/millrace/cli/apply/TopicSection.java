@@ -2,11 +2,14 @@ package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.queue.QueueDeletion;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.DeleteTopics;
+import io.millrace.model.access.Operation;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The lists `topics`, `views` and `queues`, which refer to each other.
 final class TopicSection implements Section {
 
-    private final Entry top;
+    private final AppliedFiles files;
     private final List<TopicEntry> topics = new ArrayList<>();
     private final Map<String, ViewEntry> views = new LinkedHashMap<>();
     private final Map<String, QueueEntry> queues = new LinkedHashMap<>();
@@ -34,20 +37,20 @@ final class TopicSection implements Section {
     /// Null if the file has none of the lists.
     private @Nullable ExistingTopics state;
 
-    TopicSection(Entry top) throws CommandException {
-        this.top = top;
+    TopicSection(AppliedFiles files) throws CommandException {
+        this.files = files;
         var names = new HashMap<String, Entry>();
-        for (var entry : top.entries("topics")) {
+        for (var entry : files.entries("topics")) {
             entry.allow(TopicEntry.FIELDS);
             topics.add(TopicEntry.of(entry));
             define(entry, names);
         }
-        for (var entry : top.entries("views")) {
+        for (var entry : files.entries("views")) {
             var view = ViewEntry.of(entry);
             views.put(view.name(), view);
             define(entry, names);
         }
-        for (var entry : top.entries("queues")) {
+        for (var entry : files.entries("queues")) {
             var queue = QueueEntry.of(entry);
             if (queues.put(queue.queue().name(), queue) != null)
                 throw entry.invalid(
@@ -68,10 +71,11 @@ final class TopicSection implements Section {
 
     @Override
     public void plan(Changes changes) throws Exception {
-        if (!top.has("topics") && !top.has("views") && !top.has("queues")) return;
+        if (!files.has("topics") && !files.has("views") && !files.has("queues")) return;
         var kafka = changes.kafka();
         var existing = new ExistingTopics(kafka);
         state = existing;
+        declare(changes.claims(), existing);
         for (var topic : topics)
             changes.add(
                     topic.entry(),
@@ -99,6 +103,32 @@ final class TopicSection implements Section {
         for (var queue : queues.values())
             if (!queue.hasOwnTopic())
                 changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, earlier, List.of()));
+    }
+
+    private void declare(Claims claims, ExistingTopics existing) throws Exception {
+        for (var topic : withTopicsOfQueues())
+            claims.declare(
+                    topic.entry(),
+                    OwnedObject.topic(topic.name()),
+                    existing.has(topic.name()),
+                    topic.config().keySet());
+        for (var view : views.values())
+            claims.declare(view.entry(), OwnedObject.topic(view.name()), existing.has(view.name()), Set.of());
+        for (var queue : queues.values()) {
+            var name = queue.queue().name();
+            claims.declare(
+                    queue.topic().entry(),
+                    OwnedObject.queue(name),
+                    existing.shareGroups().containsKey(name),
+                    Set.of());
+        }
+    }
+
+    private List<TopicEntry> withTopicsOfQueues() {
+        return Stream.concat(
+                        topics.stream(),
+                        queues.values().stream().filter(QueueEntry::hasOwnTopic).map(QueueEntry::topic))
+                .toList();
     }
 
     /// The queues of the file and of the cluster that read a topic or its views. They would lose jobs if the file
@@ -129,40 +159,79 @@ final class TopicSection implements Section {
         if (existing == null) return;
         var deleted = new TreeSet<String>();
         var keptGroups = new TreeMap<>(existing.shareGroups());
-        for (var group : existing.shareGroups().entrySet()) {
-            var name = group.getKey();
-
-            if (!top.has("queues")
-                    || queues.containsKey(name)
-                    || (existing.queue(name).isEmpty() && !existing.isLeftOver(name))) continue;
+        for (var name : undeclaredQueues(changes, existing)) {
+            if (existing.queue(name).isEmpty() && !existing.isLeftOver(name)) continue;
             var deletion = QueueDeletion.prepare(changes.kafka(), name);
-            changes.add(deletion.plan());
+            if (takesTopicOfAnother(changes, name, deletion)
+                    || !changes.prune(List.of(OwnedObject.queue(name)), deletion.plan())) continue;
             deleted.addAll(deletion.deletedTopics());
             keptGroups.remove(name);
         }
         var ofQueues = Set.copyOf(deleted);
-        for (var name : existing.managed())
-            if (!defined.contains(name)
-                    && top.has(existing.view(name).isPresent() ? "views" : "topics")
-                    && !(keptGroups.containsKey(name) && existing.isOfQueue(name))) deleted.add(name);
+        for (var name : undeclaredTopics(changes, existing))
+            if (!(keptGroups.containsKey(name) && existing.isOfQueue(name))) deleted.add(name);
         requireUnused(deleted, keptGroups, existing);
         var others = deleted.stream()
                 .filter(name -> !ofQueues.contains(existing.sourceOf(name)))
                 .toList();
         if (!existing.seesCluster()) for (var topic : others) requireNoHiddenQueue(changes.kafka(), topic, existing);
-        if (!others.isEmpty()) changes.add(Plan.of(new DeleteTopics(others)));
+        changes.prune(others.stream().map(OwnedObject::topic).toList(), Plan.of(new DeleteTopics(others)));
         pruneSettings(changes, existing);
     }
 
+    private Set<String> undeclaredQueues(Changes changes, ExistingTopics existing) throws Exception {
+        var names = new TreeSet<>(existing.shareGroups().keySet());
+        names.removeIf(
+                name -> queues.containsKey(name) || !changes.claims().mayPrune("queues", OwnedObject.queue(name)));
+        changes.retainPermitted(names, "queue", name -> Permission.onGroup(Operation.DELETE, name));
+        return names;
+    }
+
+    /// A dead-letter topic without an owner goes with its queue.
+    private static boolean takesTopicOfAnother(Changes changes, String queue, QueueDeletion deletion) {
+        for (var topic : deletion.deletedTopics()) {
+            var owner = changes.claims().ownerOf(OwnedObject.topic(topic));
+            if (owner.equals(changes.claims().ownerOf(OwnedObject.queue(queue)))
+                    || (owner.isEmpty() && !topic.equals(queue))) continue;
+            changes.warn("queue %s stays: its topic %s does not have the same owner".formatted(queue, topic));
+            return true;
+        }
+        return false;
+    }
+
+    private Set<String> undeclaredTopics(Changes changes, ExistingTopics existing) throws Exception {
+        var claims = changes.claims();
+        var names = new TreeSet<String>();
+        for (var name : existing.names()) {
+            var topic = OwnedObject.topic(name);
+            if (!defined.contains(name)
+                    && claims.mayPrune(existing.sourceOf(name).equals(name) ? "topics" : "views", topic)
+                    && existing.whyUnmanaged(name, !claims.ownerOf(topic).isEmpty())
+                            .isEmpty()) names.add(name);
+        }
+        changes.retainPermitted(
+                names,
+                "topic",
+                name -> new DeleteTopics(List.of(name)).permissions().getFirst());
+        var compacted = new ArrayList<String>();
+        for (var name : names) if (existing.view(name).isEmpty() && existing.isCompacted(name)) compacted.add(name);
+        for (var name : ConnectTopics.among(changes.kafka(), compacted)) {
+            names.remove(name);
+            changes.warn("topic %s stays: Kafka Connect may need it; if not, type: millrace topic delete %1$s"
+                    .formatted(name));
+        }
+        return names;
+    }
+
     private void pruneSettings(Changes changes, ExistingTopics existing) throws Exception {
-        var all = new ArrayList<>(topics);
-        for (var queue : queues.values()) if (queue.hasOwnTopic()) all.add(queue.topic());
-        for (var topic : all) {
+        for (var topic : withTopicsOfQueues()) {
             var name = topic.name();
             if (!existing.has(name)) continue;
             boolean isOfQueue = queues.containsKey(name) || existing.isOfQueue(name);
-            changes.add(topic.prune(
-                    (isOfQueue ? QueueEntry.furtherConfig(existing, name) : existing.config(name)).keySet()));
+            var object = OwnedObject.topic(name);
+            var settings = (isOfQueue ? QueueEntry.furtherConfig(existing, name) : existing.config(name)).keySet();
+            settings.removeIf(setting -> !changes.claims().mayReset(object, setting));
+            changes.prune(List.of(object), topic.prune(settings));
         }
     }
 

@@ -6,6 +6,7 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.Users;
 import io.millrace.model.access.Acl;
+import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The list `users`. The file says where a password is, and never has the password.
@@ -27,14 +29,15 @@ final class UserSection implements Section {
     private record Wanted(
             Entry entry, String name, @Nullable String password) {}
 
-    private final Entry top;
+    private final AppliedFiles files;
     private final PasswordCheck passwordCheck;
     private final Map<String, Wanted> wanted = new LinkedHashMap<>();
 
-    UserSection(Entry top, Map<String, String> environment, PasswordCheck passwordCheck) throws CommandException {
-        this.top = top;
+    UserSection(AppliedFiles files, Map<String, String> environment, PasswordCheck passwordCheck)
+            throws CommandException {
+        this.files = files;
         this.passwordCheck = passwordCheck;
-        for (var entry : top.entries("users")) {
+        for (var entry : files.entries("users")) {
             if (entry.has("password"))
                 throw entry.invalid(
                         "password", "a password does not belong in this file; use password-file or password-env");
@@ -61,6 +64,13 @@ final class UserSection implements Section {
     public void plan(Changes changes) throws Exception {
         if (wanted.isEmpty()) return;
         var users = Users.read(changes.kafka());
+        for (var user : wanted.values())
+            changes.claims()
+                    .declare(
+                            user.entry(),
+                            OwnedObject.user(user.name()),
+                            users.mechanisms().containsKey(user.name()),
+                            Set.of());
         var self = changes.kafka().user();
         for (var user : wanted.values().stream()
                 .sorted(Comparator.comparing(each -> self.equals("User:" + each.name())))
@@ -94,23 +104,32 @@ final class UserSection implements Section {
 
     @Override
     public void prune(Changes changes) throws Exception {
-        if (!top.has("users")) return;
+        if (!files.has("users")) return;
         var users = Users.read(changes.kafka());
-        // the list `acls` decides about the permissions of tenants, too
-        var acls = top.has("acls") ? List.<Acl>of() : Acls.readIfEnabled(changes.kafka());
+        var claims = changes.claims();
+        var acls = Acls.readIfEnabled(changes.kafka());
         for (var name : users.mechanisms().keySet()) {
-            if (wanted.containsKey(name)) continue;
+            var user = OwnedObject.user(name);
+            if (wanted.containsKey(name) || !claims.mayPrune("users", user)) continue;
+            // the list `acls` decides about the permissions of tenants, too
+            var ofSameOwner = files.has("acls")
+                    ? List.<Acl>of()
+                    : acls.stream()
+                            .filter(acl -> acl.principal().equals("User:" + name)
+                                    && claims.ownerOf(OwnedObject.acl(acl)).equals(claims.ownerOf(user)))
+                            .toList();
             if (changes.kafka().user().equals("User:" + name))
                 changes.warn("user %s stays: it runs this command".formatted(name));
-            else changes.add(users.delete(name, acls, false));
+            else changes.prune(List.of(user), users.delete(name, ofSameOwner, false));
         }
     }
 
     /// Each user gets a variable of its own, also if names differ only in case or punctuation.
-    static List<?> export(RequestSender kafka) throws IOException, InterruptedException {
+    static List<?> export(RequestSender kafka, Selection selection) throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
         var variables = new HashSet<String>();
         for (var name : Users.read(kafka).mechanisms().keySet()) {
+            if (!selection.includes(OwnedObject.user(name))) continue;
             var variable = "PASSWORD_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
             while (!variables.add(variable)) variable += "_";
             entries.add(ClusterFile.entry("name", name, VARIABLE, variable));

@@ -57,9 +57,9 @@ record ViewEntry(Entry entry, String name, ViewDefinition view) {
         }
     }
 
-    static List<?> export(ExistingTopics existing) throws IOException, InterruptedException {
+    static List<?> export(ExistingTopics existing, Selection selection) throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
-        for (var name : existing.managed())
+        for (var name : selection.topics(existing))
             existing.view(name)
                     .ifPresent(view -> entries.add(
                             ClusterFile.entry("name", name, "from", view.source(), "where", view.filter())));

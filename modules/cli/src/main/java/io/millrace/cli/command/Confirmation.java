@@ -47,4 +47,9 @@ public final class Confirmation {
             throw CommandException.failed("nothing was changed", null);
         }
     }
+
+    /// Whether a question would reach the user.
+    public boolean asks(CommandContext context) {
+        return !yes && context.canPrompt();
+    }
 }

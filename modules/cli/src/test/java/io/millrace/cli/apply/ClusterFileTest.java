@@ -76,7 +76,8 @@ class ClusterFileTest {
             })
     void anErrorNamesLineAndCause(String lines, String expected) {
         var message = String.valueOf(assertThrows(
-                        CommandException.class, () -> new TopicSection(read(lines.replace('/', '\n'))))
+                        CommandException.class,
+                        () -> new TopicSection(new AppliedFiles(List.of(read(lines.replace('/', '\n'))))))
                 .getMessage());
         assertTrue(message.startsWith("c.yaml, " + expected), message);
     }
@@ -84,7 +85,7 @@ class ClusterFileTest {
     @Test
     void emptyAndEndlessFilesAreRefused() {
         for (var text : List.of("", "# nothing\n", "[".repeat(100_000), "topics: &all [*all]"))
-            assertThrows(CommandException.class, () -> new TopicSection(read(text)));
+            assertThrows(CommandException.class, () -> new TopicSection(new AppliedFiles(List.of(read(text)))));
     }
 
     @Test

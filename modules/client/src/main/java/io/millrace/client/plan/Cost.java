@@ -24,6 +24,8 @@ public record Cost(
         FUTURE_RECORDS,
         OFFSETS,
         REPLICAS,
+        /// `apply` prunes what another file of the same owner has declared.
+        DECLARATION,
         /// A setting that says which records stay gets another value.
         RETENTION,
         /// Any other setting gets another value.

@@ -42,7 +42,7 @@ record DeadLetterTopic(
         @Nullable Long retentionMs) {
 
     /// Long enough for somebody who is on holiday.
-    private static final long RETENTION_MS = Duration.ofDays(30).toMillis();
+    static final long RETENTION_MS = Duration.ofDays(30).toMillis();
 
     /// A dead letter is larger than its record, by the headers that tell where it is from.
     private static final int MAX_HEADER_BYTES = 64 << 10;

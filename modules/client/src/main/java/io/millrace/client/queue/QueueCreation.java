@@ -36,7 +36,7 @@ public final class QueueCreation {
             "read_committed");
 
     /// Without a pause, a short failure of something that the workers need would use up all retries.
-    private static final long BACKOFF_MS = 1_000;
+    static final long BACKOFF_MS = 1_000;
 
     /// A node takes a moment to learn of the topic that another client has created. After these attempts that is an
     /// error.

@@ -139,7 +139,7 @@ public final class QueueQueries {
         if (!parts.isConfigured() || parts.topics().isEmpty()) return Optional.empty();
         var topic = parts.topics().contains(name) ? name : parts.topics().getFirst();
         var config = topic.equals(name) ? parts.sourceOf(kafka, topic) : ResourceConfig.NONE;
-        var settings = QueueSettings.of(
+        var settings = QueueSettings.chosen(
                 parts.config(), config, DeadLetterTopic.find(kafka, parts).retentionMs());
         if (!parts.hasMade(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
         var partitions = TopicMetadata.require(kafka, name).partitions();

@@ -4,6 +4,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,15 @@ public record QueueSettings(
                 topic.number(TopicSettings.DELIVERY_TTL),
                 topic.number(TopicSettings.DELIVERY_DELAY_MS),
                 deadRetentionMs);
+    }
+
+    /// The same without what a new queue gets anyway, from its creation or from the cluster's defaults.
+    static QueueSettings chosen(ResourceConfig group, ResourceConfig topic, @Nullable Long deadRetentionMs) {
+        var initial = Map.of(GroupSettings.SHARE_BACKOFF.name(), Long.toString(QueueCreation.BACKOFF_MS));
+        return of(
+                group.ownExcept(initial),
+                topic.ownExcept(Map.of()),
+                Objects.equals(deadRetentionMs, DeadLetterTopic.RETENTION_MS) ? null : deadRetentionMs);
     }
 
     /// Without the settings that belong to the topic.

@@ -95,6 +95,14 @@ record ResourceConfig(ConfigResource.Type kind, String name, Map<String, Setting
                 .toList();
     }
 
+    /// Only the settings that are not inherited, and that do not have these values.
+    ResourceConfig ownExcept(Map<String, String> values) {
+        var own = new TreeMap<>(settings);
+        own.keySet().retainAll(ownNames());
+        own.values().removeIf(setting -> Objects.equals(setting.value(), values.get(setting.name())));
+        return new ResourceConfig(kind, name, own);
+    }
+
     /// The groups in `retention.consumers` of a topic.
     List<String> consumers() {
         return Arrays.stream(Objects.requireNonNullElse(text(TopicSettings.RETENTION_CONSUMERS), "")

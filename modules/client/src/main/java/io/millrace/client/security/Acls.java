@@ -11,9 +11,11 @@ import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.wire.LastAdministratorField;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -138,6 +140,15 @@ public final class Acls {
     /// The request for exactly this ACL.
     public static DescribeAclsRequestData filterFor(Acl acl) {
         return new DescribeAclsRequest.Builder(binding(acl).toFilter()).build().data();
+    }
+
+    /// An IP address as nodes spell it; empty if the text is none.
+    public static Optional<String> address(String text) {
+        try {
+            return Optional.of(InetAddress.ofLiteral(text).getHostAddress());
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     /// `User:billing` for `billing`.

@@ -2,6 +2,7 @@ package io.millrace.http.rest.security;
 
 import io.millrace.client.plan.Plan;
 import io.millrace.client.security.Acls;
+import io.millrace.client.security.TypedAcls;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
@@ -56,8 +57,7 @@ public final class AclRoutes {
     /// `POST acls`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = RequestJson.parse(request.body().array(), EXAMPLE, AclRoutes::read);
-        return DryRun.run(
-                request, Plan.of(new Acls.Create(List.of(acl), false)), _ -> RestResponse.ofTree(201, toJson(acl)));
+        return DryRun.run(request, new TypedAcls(List.of(acl)).plan(false), _ -> RestResponse.ofTree(201, toJson(acl)));
     }
 
     /// Deletes exactly one ACL: the parameters are its fields.
