@@ -104,6 +104,7 @@ final class ModuleRules {
                     "io/millrace/broker/KafkaFrameHandler",
                     "io/millrace/broker/SaslFrameHandler",
                     "io/millrace/broker/UserRequestHandler",
+                    "io/millrace/broker/audit/AuditLog",
                     "io/millrace/broker/group/GroupCoordinator",
                     "io/millrace/broker/security/ExpiredTokenDeletion",
                     "io/millrace/broker/txn/TransactionCoordinator"));

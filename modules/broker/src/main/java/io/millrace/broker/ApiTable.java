@@ -245,7 +245,7 @@ public final class ApiTable {
         register(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2, tokenHandlers::renew);
         register(ApiKeys.EXPIRE_DELEGATION_TOKEN, 1, 2, tokenHandlers::expire);
         register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, 1, 3, tokenHandlers::describe);
-        register(ApiKeys.DELETE_GROUPS, 0, 3, new DeleteGroupsHandler(context.busyWorkers()));
+        register(ApiKeys.DELETE_GROUPS, 0, 3, owners.releasing(new DeleteGroupsHandler(context.busyWorkers())));
         register(ApiKeys.ELECT_LEADERS, 0, 2, new ElectLeadersHandler(quorum, barrier));
         register(
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,

@@ -25,7 +25,6 @@ import io.millrace.wire.RequestTooLargeException;
 import io.millrace.wire.ResponseWriter;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -140,15 +139,14 @@ public final class KafkaFrameHandler implements FrameHandler {
             throttle.onReceived(context, request.api(), requestBytes);
             var message = parseBody(request, context, budget);
             var recorded = table.clients().onRequest(context, message, requestBytes, startNs);
-            // the names of everything: the check of rights removes what it refuses
-            var auditedNames = auditLog.covers(request.api()) ? AuditLog.namesIn(message) : List.<String>of();
-            var refusal = auditedNames.isEmpty() ? "" : auditLog.refusal(context, request.api());
+            var audited = AuditLog.subjectOf(context, request.api(), message);
+            var refusal = audited.isChange() ? auditLog.refusal() : "";
             if (!refusal.isEmpty()) {
                 var refused = Promise.completed(context.errorResponse(Errors.POLICY_VIOLATION, refusal));
                 return toFrame(context, request, refused, startNs, recorded);
             }
             var response = decisions == null ? row.handle(context, message) : row.handle(context, message, decisions);
-            if (!auditedNames.isEmpty()) response = logged(context, request.api(), auditedNames, response);
+            if (!audited.names().isEmpty()) response = logged(context, audited, response);
             if (context.shard().isCutOff() && asksForLeaders(request.api(), message))
                 connection.sendElsewhere("this node is cut off from the metadata quorum");
             throttle.onHandled(context, startNs);
@@ -172,10 +170,9 @@ public final class KafkaFrameHandler implements FrameHandler {
                 && request.unknownTaggedFields().isEmpty();
     }
 
-    private Promise<ApiMessage> logged(
-            RequestContext context, ApiKeys api, List<String> names, Promise<ApiMessage> response) {
+    private Promise<ApiMessage> logged(RequestContext context, AuditLog.Subject subject, Promise<ApiMessage> response) {
         return response.map(body -> {
-            auditLog.log(context, api, names);
+            auditLog.log(context, subject);
             return body;
         });
     }

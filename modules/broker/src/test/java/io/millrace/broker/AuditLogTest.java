@@ -10,12 +10,14 @@ import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.access.AccessRules;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -123,6 +125,37 @@ class AuditLogTest {
                         + "\"action\":\"DeleteTopics\",\"on\":[\"topic no\\\"\\u000asuch\"],\"allowed\":true,"
                         + "\"errors\":[\"UNKNOWN_TOPIC_OR_PARTITION\"]}"),
                 lines);
+    }
+
+    /// The client has no rights, so the requests need not be valid.
+    @Test
+    void everyApiAndPrivateFieldThatChangesSomethingLeavesALine() throws Exception {
+        fixture.close();
+        var rules = new AccessRules(Set.of(), false);
+        begin(rules);
+        var table = fixture.table(rules);
+        var requests = new ArrayList<ApiMessage>();
+        for (var row : table.rows()) ChangingRequests.of(row.api()).ifPresent(requests::add);
+        for (var tag : PrivateTag.values()) ChangingRequests.of(tag).ifPresent(requests::add);
+        for (var request : requests) {
+            var row = Objects.requireNonNull(table.row(ApiKeys.forId(request.apiKey())));
+            lines.clear();
+            send(row.api(), row.maxVersion(), request);
+            assertEquals(1, lines.size(), request::toString);
+        }
+    }
+
+    @Test
+    void commitsOfApplicationsAndPollsOfAJobAreNotLogged() throws IOException {
+        fixture.close();
+        begin(new AccessRules(Set.of(), false));
+        send(ApiKeys.OFFSET_COMMIT, 9, new OffsetCommitRequestData().setGroupId("billing"));
+        for (int i = 0; i < 2; i++)
+            send(
+                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                    0,
+                    ChangingRequests.of(PrivateTag.STORAGE).orElseThrow());
+        assertEquals(List.of("[\"storage flush\",\"storage job 7\"]"), namesInLines());
     }
 
     @Test

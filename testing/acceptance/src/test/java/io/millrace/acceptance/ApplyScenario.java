@@ -126,7 +126,8 @@ class ApplyScenario {
                         .filter(name -> !name.startsWith("_"))
                         .collect(Collectors.joining()));
         assertTrue(broker.run("export --only quotas").contains("producer_byte_rate"));
-        broker.run("quota delete --user billing");
+        apply("quotas: []", "--prune", "--yes").exits(0);
+        assertFalse(broker.run("export --only quotas").contains("billing"));
         run("export", "--owner", "shop").exits(4);
     }
 
@@ -140,7 +141,7 @@ class ApplyScenario {
         run("apply", "-f", folder.toString(), first).exits(0);
         assertTrue(run("apply", "-f", first, "--prune", "--yes").exits(2).err().contains("it is from b.yml"));
 
-        broker.api.expect(200, "POST", "topics/ledger/messages", "{\"value\": \"paid\"}");
+        broker.api.expect(201, "POST", "topics/ledger/messages", "{\"value\": \"paid\"}");
         var shorter = "topics: [{name: ledger, config: {retention.ms: 30}}]";
         assertRefused("owner: shop\n" + shorter, "--allow-loss", "--yes");
         assertTrue(apply(shorter).exits(0).err().startsWith("loss: topic ledger"));
@@ -165,10 +166,16 @@ acls: [{user: acme, allow: tenant, resource: acme.}, {user: acme, allow: [read, 
         broker.createUser(user);
         assertEquals(
                 List.of("delete topic acme.old", "applied 1 change"),
-                apply("{topics: [], schemas: []}", "--prune", "--yes").exits(0).lines());
+                apply("{topics: [], schemas: []}", "--prune", "--registry=" + broker.process.httpUri(""), "--yes")
+                        .exits(0)
+                        .lines());
         run("export", "--owner", "secret", "--only", "topics").exits(4);
         assertRefused("owner: acme\ntopics: [{name: acme.new}, {name: prices}]", "alter-configs");
         apply("owner: acme\nqueues: [{name: acme.jobs}]").exits(0);
+        assertTrue(broker.run("queue describe acme.jobs").contains("owner"));
+        broker.run("group delete acme.jobs --yes");
+        broker.run("queue create acme.jobs");
+        assertFalse(broker.run("queue describe acme.jobs").contains("owner"));
     }
 
     @Test

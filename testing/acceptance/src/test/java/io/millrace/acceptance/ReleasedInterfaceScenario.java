@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 /// `released/interface/answers.txt` has what that release declares, and what it answers to `requests.txt`. All of
 /// that must still hold, except for `corrections.txt`. Additions pass. `-Dacceptance.record=true` records the
 /// answers again, always from [Releases#PREVIOUS] and never from this build.
+///
+/// The script uses every route, so it also serves [AuditedRoutes].
 @Tag("full")
 @MillraceOnly("the commands and routes are Millrace's")
 @Weight(2)
@@ -52,10 +54,14 @@ class ReleasedInterfaceScenario {
             var offered = declared.list(user.node());
             for (var subject : promised.subjects())
                 if (!ScriptedRequest.isSubject(subject)) compare(promised, subject, offered.of(subject), "");
+            var audited = new AuditedRoutes();
             for (var request : requests()) {
+                long startMs = System.currentTimeMillis();
                 var reply = sendUntilSettled(user, request, promised);
+                audited.onReply(request, startMs);
                 compare(promised, request.subject(), reply.facts(), reply.text());
             }
+            assertEquals(List.of(), audited.missing(offered, user.logs()), "routes without an audit line");
         } catch (AssertionError e) {
             throw new AssertionError(String.join("", differences) + "the script ended at " + e.getMessage(), e);
         }

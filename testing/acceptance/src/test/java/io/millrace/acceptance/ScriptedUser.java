@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -57,6 +58,13 @@ final class ScriptedUser implements AutoCloseable {
 
     BrokerProcess node() {
         return node;
+    }
+
+    /// What all nodes have logged.
+    List<String> logs() {
+        return Stream.concat(Stream.of(node), otherNodes.stream())
+                .flatMap(each -> each.log().stream())
+                .toList();
     }
 
     /// Sends a request until its reply has what the script waits for.

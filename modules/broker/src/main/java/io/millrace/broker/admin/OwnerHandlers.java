@@ -17,9 +17,12 @@ import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -91,6 +94,21 @@ public final class OwnerHandlers {
                 .orElseGet(() -> ordinary.handle(context, request));
     }
 
+    /// The settings of a deleted group stay, but a queue that is created again must not inherit the owner.
+    public ApiHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> releasing(
+            ApiHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> deletion) {
+        return (context, request) -> deletion.handle(context, request).flatMap(response -> {
+            var releases = new ArrayList<Promise<ControllerResponse>>();
+            for (var result : response.results()) {
+                var queue = OwnedObject.queue(result.groupId());
+                var ownership = context.shard().image().owners().get(queue);
+                if (ownership != null && result.errorCode() == Errors.NONE.code())
+                    releases.add(submit(context, List.of(new OwnerChange(queue, ownership.owner(), null))));
+            }
+            return Promise.allOf(releases).map(_ -> response);
+        });
+    }
+
     private static DescribeConfigsResponseData describe(RequestContext context, ByteBuffer field) {
         OwnedObject wanted;
         try {
@@ -128,6 +146,10 @@ public final class OwnerHandlers {
             return Promise.completed(new ControllerResponse.Refused(rights.refusal(), missing.message()));
         }
         if (validateOnly || changes.isEmpty()) return Promise.completed(new ControllerResponse.Done());
+        return submit(context, changes);
+    }
+
+    private Promise<ControllerResponse> submit(RequestContext context, List<OwnerChange> changes) {
         return quorum.submitWithRetries(
                         new ConfigCommand.SetOwners(changes), context.shard().loop())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result));

@@ -2,11 +2,14 @@ package io.millrace.broker.audit;
 
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
+import io.millrace.model.access.AuditTrail;
+import io.millrace.model.access.Client;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -26,7 +29,7 @@ import org.slf4j.MarkerFactory;
 ///
 /// No line about a change is lost: while nobody reads the log, changes are refused ([#refusal]). Lines about
 /// records may be dropped then.
-public final class AuditLog {
+public final class AuditLog implements AuditTrail {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
@@ -36,7 +39,7 @@ public final class AuditLog {
             ApiKeys.DELETE_TOPICS,
             ApiKeys.DELETE_RECORDS,
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-            ApiKeys.LIST_PARTITION_REASSIGNMENTS, // carries the requests about links
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS, // carries the requests about links and the object store
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             ApiKeys.ELECT_LEADERS,
             ApiKeys.ALTER_CONFIGS,
@@ -53,7 +56,18 @@ public final class AuditLog {
             ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
             ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
             ApiKeys.UNREGISTER_BROKER,
+            ApiKeys.WRITE_TXN_MARKERS,
+            ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
+            ApiKeys.WRITE_SHARE_GROUP_STATE,
+            ApiKeys.DELETE_SHARE_GROUP_STATE,
             ApiKeys.UPDATE_FEATURES);
+
+    /// Clients repeat a request about a job in the object store until it is done. Within this time, the same request
+    /// with the same outcome gets no further line.
+    private static final long POLL_WINDOW_MS = 60_000;
+
+    /// Older jobs are forgotten, and logged again.
+    private static final int MAX_JOBS = 100;
 
     private static final Set<ApiKeys> RECORD_ACCESS = EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.OFFSET_COMMIT);
 
@@ -71,6 +85,9 @@ public final class AuditLog {
     private final Consumer<String> output;
     private final BooleanSupplier isBehind;
 
+    /// When each job was logged. All event loops share it; guarded by `this`.
+    private final LinkedHashMap<Entry, Long> jobs = new LinkedHashMap<>();
+
     public AuditLog(Clock clock) {
         this(
                 clock,
@@ -86,17 +103,27 @@ public final class AuditLog {
         this.isBehind = isBehind;
     }
 
-    /// Why a request that this log covers must not be handled now; empty if it may be.
-    public String refusal(RequestContext context, ApiKeys api) {
-        boolean isChange = CHANGES.contains(api) && !ConnectionState.isNode(context.connection());
-        return isChange && isBehind.getAsBoolean()
-                ? "The change cannot be logged, because nobody reads the standard error of the node: it is not made"
-                : "";
+    /// What is logged about a request.
+    ///
+    /// @param names    empty if nothing is
+    /// @param isChange false if the request only reads or writes records
+    public record Subject(List<String> names, boolean isChange) {
+        private static final Subject NONE = new Subject(List.of(), false);
     }
 
-    /// Whether requests of this API are logged now.
-    public boolean covers(ApiKeys api) {
-        return CHANGES.contains(api) || (LOG.isDebugEnabled() && RECORD_ACCESS.contains(api));
+    /// Must precede the check of rights, which removes what it refuses from the request.
+    public static Subject subjectOf(RequestContext context, ApiKeys api, ApiMessage request) {
+        boolean isChange = CHANGES.contains(api) || Interventions.includes(request, context.clientId());
+        boolean isLogged = isChange || (LOG.isDebugEnabled() && RECORD_ACCESS.contains(api));
+        var names = isLogged && !ConnectionState.isNode(context.connection()) ? namesIn(request) : List.<String>of();
+        return names.isEmpty() ? Subject.NONE : new Subject(names, isChange);
+    }
+
+    @Override
+    public String refusal() {
+        return isBehind.getAsBoolean()
+                ? "The change cannot be logged, because nobody reads the standard error of the node: it is not made"
+                : "";
     }
 
     /// The names of what a request changes or reads; empty if there is nothing to log.
@@ -105,31 +132,47 @@ public final class AuditLog {
     }
 
     /// Logs a request whose response is ready.
-    ///
-    /// @param names from [#namesIn]
-    public void log(RequestContext context, ApiKeys api, List<String> names) {
-        if (ConnectionState.isNode(context.connection())) return;
-        var errors = context.errors();
-        boolean isAllowed = errors.stream().noneMatch(code -> code.name().endsWith("AUTHORIZATION_FAILED"));
-        var line =
-                "{\"time\":%s,\"user\":%s,\"address\":%s,\"client\":%s,\"action\":%s,\"on\":%s,\"allowed\":%s,\"errors\":%s%s}"
-                        .formatted(
-                                quote(Instant.ofEpochMilli(clock.wallMs()).toString()),
-                                quote(excerpt(context.principal().toString())),
-                                quote(context.clientHost().replaceFirst("^/", "")),
-                                quote(excerpt(context.clientId())),
-                                quote(context.api()),
-                                list(firstOf(names)),
-                                isAllowed,
-                                list(errors.stream().map(Enum::name).toList()),
-                                groupsField(context));
-        if (CHANGES.contains(api)) output.accept(line);
-        else LOG.debug("{}", line);
+    public void log(RequestContext context, Subject subject) {
+        var errors = context.errors().stream().map(Enum::name).toList();
+        boolean isAllowed = errors.stream().noneMatch(code -> code.endsWith("AUTHORIZATION_FAILED"));
+        var client = new Client(
+                context.principal().toString(),
+                context.clientHost().replaceFirst("^/", ""),
+                context.connectionState().userGroups());
+        var entry = new Entry(client, context.clientId(), context.api(), firstOf(subject.names()), isAllowed, errors);
+        if (!subject.isChange()) LOG.debug("{}", line(entry));
+        else if (!AuditedStorage.isJob(entry.names()) || registerJob(entry)) log(entry);
+    }
+
+    @Override
+    public void log(Entry entry) {
+        output.accept(line(entry));
+    }
+
+    /// Returns whether the job is new.
+    private synchronized boolean registerJob(Entry entry) {
+        long nowMs = clock.wallMs();
+        jobs.values().removeIf(loggedMs -> nowMs - loggedMs > POLL_WINDOW_MS);
+        if (jobs.size() == MAX_JOBS) jobs.pollFirstEntry();
+        return jobs.putIfAbsent(entry, nowMs) == null;
+    }
+
+    private String line(Entry entry) {
+        return "{\"time\":%s,\"user\":%s,\"address\":%s,\"client\":%s,\"action\":%s,\"on\":%s,\"allowed\":%s,\"errors\":%s%s}"
+                .formatted(
+                        quote(Instant.ofEpochMilli(clock.wallMs()).toString()),
+                        quote(excerpt(entry.client().principal())),
+                        quote(entry.client().host()),
+                        quote(excerpt(entry.clientId())),
+                        quote(entry.action()),
+                        list(firstOf(entry.names())),
+                        entry.isAllowed(),
+                        list(entry.errors()),
+                        groupsField(entry.client().groups()));
     }
 
     /// Empty for a user without groups.
-    private static String groupsField(RequestContext context) {
-        var groups = context.connectionState().userGroups();
+    private static String groupsField(Set<String> groups) {
         return groups.isEmpty() ? "" : ",\"groups\":" + list(firstOf(List.copyOf(groups)));
     }
 

@@ -1,6 +1,10 @@
 package io.millrace.broker.audit;
 
 import io.millrace.broker.security.AclFields;
+import io.millrace.metadata.image.OwnerCodec;
+import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.wire.PrivateTag;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,11 +29,15 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -37,6 +45,8 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -53,7 +63,11 @@ final class AuditedNames {
             case CreateTopicsRequestData r when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
             case CreatePartitionsRequestData r
             when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
-            case ListPartitionReassignmentsRequestData r -> AuditedLinks.of(r);
+            case ListPartitionReassignmentsRequestData r ->
+                PrivateTag.STORAGE.find(r).map(AuditedStorage::of).orElseGet(() -> AuditedLinks.of(r));
+            case IncrementalAlterConfigsRequestData r
+            when !r.validateOnly() && PrivateTag.OWNERS.isIn(r) ->
+                owners(PrivateTag.OWNERS.find(r).orElseThrow());
             case DeleteTopicsRequestData r -> deletedTopics(r);
             case DeleteRecordsRequestData r -> names(r.topics(), topic -> topic(topic.name()));
             case AlterReplicaLogDirsRequestData r ->
@@ -98,7 +112,14 @@ final class AuditedNames {
                 names(r.topicData(), topic -> topic(topic.name().isEmpty() ? topic.topicId() : topic.name()));
             case FetchRequestData r ->
                 names(r.topics(), topic -> topic(topic.topic().isEmpty() ? topic.topicId() : topic.topic()));
-            case OffsetCommitRequestData r -> List.of(group(r.groupId()));
+            case OffsetCommitRequestData r -> offsets(r);
+            case LeaveGroupRequestData r -> List.of(group(r.groupId()));
+            case InitProducerIdRequestData r -> List.of("transactional id " + r.transactionalId());
+            case WriteTxnMarkersRequestData r ->
+                names(r.markers(), marker -> "transaction of producer " + marker.producerId());
+            case InitializeShareGroupStateRequestData r -> List.of(group(r.groupId()));
+            case WriteShareGroupStateRequestData r -> List.of(group(r.groupId()));
+            case DeleteShareGroupStateRequestData r -> List.of(group(r.groupId()));
             default -> List.of();
         };
     }
@@ -165,5 +186,19 @@ final class AuditedNames {
         var users = new ArrayList<>(names(request.upsertions(), user -> "password of user " + user.name()));
         users.addAll(names(request.deletions(), user -> "user " + user.name()));
         return users;
+    }
+
+    private static List<String> offsets(OffsetCommitRequestData request) {
+        var names = new ArrayList<>(List.of(group(request.groupId())));
+        for (var topic : request.topics()) names.add(topic(topic.name().isEmpty() ? topic.topicId() : topic.name()));
+        return names;
+    }
+
+    private static List<String> owners(ByteBuffer field) {
+        try {
+            return names(OwnerCodec.decodeChanges(field), change -> "owner of " + change.object());
+        } catch (UnreadableRecordException _) {
+            return List.of(); // the handler refuses it
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.client.queue.QueueDeletion;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.DeleteTopics;
+import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
 import io.millrace.model.owner.OwnedObject;
 import java.io.IOException;
@@ -229,7 +230,10 @@ final class TopicSection implements Section {
             if (!existing.has(name)) continue;
             boolean isOfQueue = queues.containsKey(name) || existing.isOfQueue(name);
             var object = OwnedObject.topic(name);
-            var settings = (isOfQueue ? QueueEntry.furtherConfig(existing, name) : existing.config(name)).keySet();
+            var config = isOfQueue ? QueueEntry.furtherConfig(existing, name) : existing.config(name);
+            // the cluster keeps this value after a reset
+            config.remove(TopicSettings.DELIVERY_DELAY.name(), TopicSettings.DELIVERY_DELAY.defaultText());
+            var settings = config.keySet();
             settings.removeIf(setting -> !changes.claims().mayReset(object, setting));
             changes.prune(List.of(object), topic.prune(settings));
         }

@@ -8,6 +8,7 @@ import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.model.access.Operation;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
         if (isShared) send(kafka, Call.of(alteration()), AlterShareGroupOffsetsResponse::new);
-        else send(kafka, Call.of(commit()), OffsetCommitResponse::new);
+        else send(kafka, Call.of(PrivateTag.OFFSET_RESET.add(commit())), OffsetCommitResponse::new);
     }
 
     private <R extends ApiMessage> void send(RequestSender kafka, Call<R> call, Function<R, AbstractResponse> wrap)

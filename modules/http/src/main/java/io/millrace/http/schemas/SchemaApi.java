@@ -14,6 +14,7 @@ import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.rest.security.KafkaSessions.Credentials;
 import io.millrace.model.UserText;
 import io.millrace.model.access.AccessRules;
+import io.millrace.model.access.AuditTrail;
 import io.millrace.registry.rest.RegistryReply;
 import io.millrace.registry.rest.RegistryRequest;
 import io.millrace.registry.state.RegistryError;
@@ -62,13 +63,15 @@ public final class SchemaApi {
 
     private final KafkaSessions sessions;
     private final SchemaStore store;
+    private final AuditTrail audit;
     private final @Nullable AccessRules rules;
     private final Semaphore permits = new Semaphore(MAX_REQUESTS, true);
     private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
     private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, bodyPermits);
 
     /// @param rules null without access control
-    public SchemaApi(KafkaSessions sessions, SchemaStore store, @Nullable AccessRules rules) {
+    public SchemaApi(KafkaSessions sessions, SchemaStore store, @Nullable AccessRules rules, AuditTrail audit) {
+        this.audit = audit;
         this.sessions = sessions;
         this.store = store;
         this.rules = rules;
@@ -154,7 +157,7 @@ public final class SchemaApi {
         var access = SchemaRights.of(rules, session);
         if (!permits.tryAcquire(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) return busy();
         try {
-            return store.handle(request, access);
+            return new AuditedRequest(request, session, audit).handle(store, access);
         } finally {
             permits.release();
         }

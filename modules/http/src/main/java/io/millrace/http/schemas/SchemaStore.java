@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
@@ -154,6 +155,12 @@ public final class SchemaStore {
     /// Answers a request to the REST API. If it changes something, the change is committed, and later requests to
     /// any node see it.
     public RegistryReply handle(RegistryRequest request, RegistryAccess access) throws InterruptedException {
+        return handle(request, access, () -> "");
+    }
+
+    /// @param beforeChange is called if the request changes something; returns why it must not, or an empty text
+    RegistryReply handle(RegistryRequest request, RegistryAccess access, Supplier<String> beforeChange)
+            throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         boolean wasChecked = loss.isChecked();
         var decided = decide(request, access, null, deadlineNs);
@@ -162,6 +169,8 @@ public final class SchemaStore {
             decided = decide(request, access, null, deadlineNs);
         }
         if (decided.reply().records().isEmpty()) return decided.reply();
+        var refusal = beforeChange.get();
+        if (!refusal.isEmpty()) return RegistryReply.refusal(RegistryError.UNAVAILABLE, refusal);
         writeLock.lockInterruptibly();
         try {
             // a node may have stopped between an earlier deletion and its release

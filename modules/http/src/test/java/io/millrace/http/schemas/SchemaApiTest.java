@@ -37,7 +37,8 @@ class SchemaApiTest {
                     return topic;
                 },
                 store,
-                null);
+                null,
+                _ -> {});
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         var sockets = new ArrayList<Socket>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -65,7 +66,7 @@ class SchemaApiTest {
             strings = {"", "Authorization:\r\n", "Authorization: \t \r\n", "Authorization:\r\nAuthorization: x\r\n"})
     void anEmptyAuthorizationHeaderDoesNotLetAnotherSiteIn(String authorization) throws IOException {
         var topic = new SchemasInMemory();
-        var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0", () -> true), null);
+        var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0", () -> true), null, _ -> {});
         try (var listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 10)) {
             listener.handle("/", api::handle);
             listener.start();

@@ -40,10 +40,13 @@ final class OwnersBuilder {
             remove(OwnedObject.queue(resource.name()));
     }
 
+    /// A quota is nothing but its limits, so it goes with the last limit of its owner.
     void onQuotaUnset(QuotaEntity entity, String limit, AccessControlImage after) {
         var quota = OwnedObject.quota(entity.parts());
-        if (after.quotas().containsKey(entity)) removeSetting(quota, limit);
-        else remove(quota);
+        removeSetting(quota, limit);
+        var ownership = changed.get(quota);
+        if (ownership != null
+                && (ownership.settings().isEmpty() || !after.quotas().containsKey(entity))) remove(quota);
     }
 
     void onScramUnset(String user, AccessControlImage after) {

@@ -1,5 +1,6 @@
 package io.millrace.node.http;
 
+import io.millrace.broker.audit.AuditLog;
 import io.millrace.client.Call;
 import io.millrace.client.read.NodeFetches;
 import io.millrace.config.AccessSettings;
@@ -149,7 +150,7 @@ public final class RestApiStartup {
     }
 
     public SchemaApi schemaApi(KafkaSessions sessions, SchemaStore store) {
-        return new SchemaApi(sessions, store, AccessSettings.rules(config.values()));
+        return new SchemaApi(sessions, store, AccessSettings.rules(config.values()), new AuditLog(clock));
     }
 
     /// Bridges to RabbitMQ reach the cluster as the REST API does, but with the rights of this node.

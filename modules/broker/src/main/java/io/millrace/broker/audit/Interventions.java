@@ -1,0 +1,42 @@
+package io.millrace.broker.audit;
+
+import io.millrace.config.DeadLetterSettings;
+import io.millrace.wire.PrivateTag;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// Recognises an administrator's requests in the APIs that applications use all the time.
+///
+/// In Kafka's protocol, a reset of offsets equals the commit of a consumer that assigns its partitions itself. So
+/// only the tools of Millrace, and clients with the id of an Admin client, are recognised.
+final class Interventions {
+
+    /// Such as `adminclient-1` or `kafka-ui-admin-17-1`, but not `consumer-admin-1` or `admin-portal`.
+    private static final Pattern ADMIN = Pattern.compile("(?!consumer-|producer-).*admin(-?client)?[-0-9]*");
+
+    private Interventions() {}
+
+    static boolean includes(ApiMessage request, String clientId) {
+        return switch (request) {
+            case OffsetCommitRequestData commit ->
+                commit.memberId().isEmpty() && (isAdmin(clientId) || PrivateTag.OFFSET_RESET.isIn(commit));
+            case LeaveGroupRequestData leave ->
+                leave.members().stream()
+                        .anyMatch(member -> member.reason() != null
+                                && (isAdmin(clientId)
+                                        || member.reason().matches("member was removed by an admin|removed with .*")));
+            // fences a producer, or begins a redrive
+            case InitProducerIdRequestData init ->
+                init.transactionalId() != null
+                        && (isAdmin(clientId) || init.transactionalId().endsWith(DeadLetterSettings.REDRIVE_SUFFIX));
+            default -> false;
+        };
+    }
+
+    private static boolean isAdmin(String clientId) {
+        return clientId.contains("admin") && ADMIN.matcher(clientId).matches();
+    }
+}
