@@ -21,6 +21,8 @@ final class AuditedRoutes {
             "POST /api/v1/share-groups/{group}/reject",
             "POST /api/v1/share-groups/{group}/release",
             "POST /api/v1/share-groups/{group}/renew",
+            // the script leaves it nothing to delete; it sends DeleteRecords
+            "POST /api/v1/dlq/{topic}/purge",
             // they change nothing
             "POST /api/v1/links/{link}/check",
             "POST /api/v1/links/{link}/verify",

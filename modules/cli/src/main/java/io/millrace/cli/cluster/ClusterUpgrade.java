@@ -54,7 +54,7 @@ final class ClusterUpgrade extends AdminCommand {
             "idle partitions go dormant, and nodes can be dedicated controllers or brokers",
             "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere",
             "restores and full outages are recorded, and leader epochs never go back for running clients",
-            "deletions can be undone while applications run");
+            "deletions can be undone while applications run, and cluster files own what they declare");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.resource.PatternType;
+import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/acls`: which clients may do what. An ACL has the same fields in every request and response.
 public final class AclRoutes {
@@ -57,7 +58,10 @@ public final class AclRoutes {
     /// `POST acls`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = RequestJson.parse(request.body().array(), EXAMPLE, AclRoutes::read);
-        return DryRun.run(request, new TypedAcls(List.of(acl)).plan(false), _ -> RestResponse.ofTree(201, toJson(acl)));
+        var plan = new TypedAcls(List.of(acl)).plan(false);
+        var created = toJson(acl);
+        if (!plan.warnings().isEmpty()) created.put("warnings", plan.warnings());
+        return DryRun.run(request, plan, _ -> RestResponse.ofTree(201, created));
     }
 
     /// Deletes exactly one ACL: the parameters are its fields.
@@ -69,7 +73,7 @@ public final class AclRoutes {
                 request, Plan.of(new Acls.Delete(List.of(acl), false)), _ -> RestResponse.ofTree(200, toJson(acl)));
     }
 
-    static Object toJson(Acl acl) {
+    static Map<String, @Nullable Object> toJson(Acl acl) {
         return Json.object(
                 "principal",
                 acl.principal(),
