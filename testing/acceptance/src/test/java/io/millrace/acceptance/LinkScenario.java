@@ -137,7 +137,7 @@ class LinkScenario {
                 .map(MatchResult::group)
                 .distinct()
                 .toList();
-        assertEquals(8, named.size());
+        assertEquals(9, named.size());
         for (var metric : named) awaitMetric(metric, ".+");
         awaitMetric("millrace_link_lag_records", "0.0");
         awaitMetric("millrace_link_copied_bytes_total", "[1-9].*");

@@ -42,7 +42,7 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
             return ahead > 0 ? ahead : null;
         }
 
-        /// Those that the group has not gone past yet. A share group may have finished some offsets before the start.
+        /// Those that the group has not gone past yet. A share group may have finished some of the offsets.
         public long deletedAhead(long logStart, long highWatermark) {
             long ahead = logStart - offset.offset();
             return Math.max(

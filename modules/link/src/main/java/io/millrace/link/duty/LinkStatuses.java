@@ -127,7 +127,7 @@ public final class LinkStatuses {
         return link.mode() == Link.Mode.FORWARDING ? LinkStatus.State.FORWARDING : LinkStatus.State.COPYING;
     }
 
-    /// The lag of the selected topics that have no mirror. Older nodes do not tell whether they have looked for any.
+    /// The lag of the selected topics that have no mirror. Older nodes do not tell if they have looked.
     private @Nullable Lag lagWithoutMirror(LinkReport.Findings findings) {
         if (findings.troubles().stream()
                 .anyMatch(trouble -> trouble.uncopiedTopic().isPresent())) return null;

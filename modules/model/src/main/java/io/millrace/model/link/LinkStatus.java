@@ -38,7 +38,7 @@ public record LinkStatus(
         mirrors = List.copyOf(mirrors);
     }
 
-    /// The selected topics and views that the link cannot copy, or only in part; sorted. Troubles have the reasons.
+    /// The selected topics and views that the link cannot copy, or only in part; sorted. Troubles say why.
     public List<String> uncopiedTopics() {
         var ofPartitions = mirrors.stream()
                 .flatMap(mirror -> mirror.partitions().stream())
