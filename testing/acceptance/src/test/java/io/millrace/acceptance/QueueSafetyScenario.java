@@ -331,4 +331,21 @@ class QueueSafetyScenario {
                 root.get("queues/typos").get("ignored_headers").findValuesAsText("reason"));
         assertTrue(run("queue describe typos").contains("no whole number"));
     }
+
+    @Test
+    void theCostsNameNoGroupOrClientOfAnotherUser() {
+        post(acme, 201, "topics", "{'name': 'acme.costs', 'num_partitions': 1}");
+        write("acme.costs", "a", "");
+        post(
+                root,
+                200,
+                "consumer-groups/auditors/offsets",
+                "{'topic': 'acme.costs', 'partitions': [{'partition': 0, 'offset': 0}]}");
+
+        var costs = acme.expect(200, "DELETE", "topics/acme.costs", "").at("/costs");
+
+        assertEquals(List.of("records", "unread_records", "client"), costs.findValuesAsText("kind"));
+        assertEquals(List.of("1", "null", "null"), costs.findValuesAsText("count"));
+        assertFalse(costs.toString().contains("auditors"), costs::toString);
+    }
 }

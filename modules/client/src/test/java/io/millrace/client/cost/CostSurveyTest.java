@@ -19,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 
@@ -72,5 +75,27 @@ class CostSurveyTest {
         for (int i = 0; i < 2; i++)
             assertThrows(UnansweredException.class, () -> sender.send(2, call, sender.timeout()));
         assertEquals(1, requests.get());
+    }
+
+    @Test
+    void onlyFewerReplicasAreALoss() throws Exception {
+        var cluster = new TestSession(1, "User:alice") {
+            @Override
+            public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) throws UnansweredException {
+                if (!(call.request() instanceof MetadataRequestData)) throw new UnansweredException("no connection");
+                var response = new MetadataResponseData();
+                response.topics()
+                        .add(new MetadataResponseTopic()
+                                .setName("a")
+                                .setPartitions(
+                                        List.of(new MetadataResponsePartition().setReplicaNodes(List.of(1, 2, 3)))));
+                return call.responseType().cast(response);
+            }
+        };
+        for (var factor : List.of("2", "3", "4", "-1")) {
+            var costs =
+                    CostSurvey.of(cluster, Plan.of(ChangeSettings.ofTopic("a", Map.of("replication.factor", factor))));
+            assertEquals(factor.equals("2"), costs.hasLoss(), factor);
+        }
     }
 }
