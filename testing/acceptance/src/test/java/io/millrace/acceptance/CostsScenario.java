@@ -124,6 +124,8 @@ class CostsScenario {
         send(201, "POST", "topics/@.q/messages", old.repeat(3));
         send(201, "POST", "topics/@.q/messages", "{'value': 1, 'headers': {'deliver-after': '1d'}}");
         send(201, "POST", "topics/dlq.@.q/messages", old.repeat(2));
+        // the leader needs a moment to pass the offsets of the delayed record
+        Await.until("three jobs", () -> costs("queue purge @.q --dry-run").contains("3 unfinished jobs"));
         assertCosts("queue delete @.q", "3 unfinished jobs", "1 delayed record", "2 of 2 dead letters");
         assertCosts("queue purge @.q", "3 unfinished jobs", "1 delayed record");
         assertCosts("topic delayed purge @.q", "1 delayed record");

@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.UnansweredException;
+import io.millrace.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +31,12 @@ final class LimitedSender implements RequestSender {
         this.deadlineNs = System.nanoTime() + limit.toNanos();
     }
 
-    /// Empty if the cluster refuses the query, lacks its API, or does not respond.
+    /// Empty if the cluster refuses the query, lacks its API, or does not respond as expected. No failure of a
+    /// count may stop the change.
     static <R> Optional<R> ifAnswered(Retries.Attempt<R> query) throws InterruptedException {
         try {
             return Optional.of(query.run());
-        } catch (IOException | KafkaException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.debug("a cost is unknown", e);
             return Optional.empty();
         }
@@ -63,6 +64,12 @@ final class LimitedSender implements RequestSender {
         var left = Duration.ofNanos(deadlineNs - System.nanoTime());
         if (left.toMillis() <= 0) throw new UnansweredException("the time for counting is up");
         return Collections.min(List.of(left, timeout));
+    }
+
+    /// Without the image, a lookup that waits for a leader has to send a request, which ends it after the deadline.
+    @Override
+    public Optional<ClusterImage> localImage() {
+        return kafka.localImage().filter(_ -> System.nanoTime() - deadlineNs < 0);
     }
 
     @Override
