@@ -97,6 +97,7 @@ public final class Controller {
             case AddDeadLetterSources add -> deadLetterSources.add(image, add);
             case ReportScannedDeadLetters report -> DeadLetterSourceRules.onScanned(image, report);
             case TopicCommand.ReserveTopic reserve -> TopicRestoreRules.reserve(image, reserve, topicCreation);
+            case UndoCommand undo -> UndoRules.decide(image, undo, topicCreation);
             case TopicCommand.FillTopic fill -> TopicRestoreRules.fill(image, fill);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
             case CreatePartitions create -> PartitionCreation.create(image, create);

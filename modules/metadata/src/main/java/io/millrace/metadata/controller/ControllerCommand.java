@@ -3,7 +3,8 @@ package io.millrace.metadata.controller;
 /// A request to the controller. Random values and settings of the requesting node are arguments, so that decisions
 /// are deterministic.
 public sealed interface ControllerCommand
-        permits ClusterCommand,
+        permits UndoCommand,
+                ClusterCommand,
                 NodeCommand,
                 ReplicaCommand,
                 TopicCommand,

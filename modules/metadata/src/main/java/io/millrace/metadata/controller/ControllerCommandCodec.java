@@ -42,12 +42,14 @@ import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.AclCodec;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.OwnerCodec;
 import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.RemoteLogCodec;
+import io.millrace.metadata.image.TopicLock;
 import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.image.VersionedMessage;
 import java.nio.ByteBuffer;
@@ -99,6 +101,7 @@ public final class ControllerCommandCodec {
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
+            case UndoCommand _ -> ClusterLevel.UNDO;
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
             case NodeCommand.DemoteNode _, NodeCommand.ReinstateNode _ -> ClusterLevel.DEMOTION;
             case ConfigCommand.SetOwners _ -> ClusterLevel.UNDO;
@@ -206,6 +209,21 @@ public final class ControllerCommandCodec {
                 out.uuid(topic);
                 out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
                 yield 71;
+            }
+            case UndoCommand.SetLocks(var locks, boolean areHeld) -> {
+                out.list(locks, lock -> lock.write(out));
+                out.flag(areHeld);
+                yield 85;
+            }
+            case UndoCommand.RecordDeletions(var deletions) -> {
+                out.list(deletions, deletion -> deletion.write(out));
+                yield 86;
+            }
+            case UndoCommand.ReplaceTopic(var creation, var locks, var related) -> {
+                writeCreation(creation, out);
+                out.list(locks, lock -> lock.write(out));
+                out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(related)));
+                yield 84;
             }
             case CreateTopics create -> {
                 writeCreation(create, out);
@@ -423,6 +441,11 @@ public final class ControllerCommandCodec {
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
             case 70 -> new TopicCommand.ReserveTopic(createTopics(in));
             case 71 -> new TopicCommand.FillTopic(in.uuid(), MetadataRecordCodec.decode(in.bytes()));
+            case 84 ->
+                new UndoCommand.ReplaceTopic(
+                        createTopics(in), in.list(() -> TopicLock.read(in)), MetadataRecordCodec.decode(in.bytes()));
+            case 85 -> new UndoCommand.SetLocks(in.list(() -> TopicLock.read(in)), in.flag());
+            case 86 -> new UndoCommand.RecordDeletions(in.list(() -> Deletion.read(in)));
             case 72 -> new StoreCommand.SkipIds(in.number(), in.longNumber(), in.longNumber());
             case 44 -> new StoreCommand.CompleteRestore();
             case 45 -> new StoreCommand.FollowTopics(MetadataRecordCodec.decode(in.bytes()));

@@ -70,8 +70,9 @@ final class PartitionCreation {
         if (topic == null)
             return new GrownTopic(
                     requested.topic(), Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
-        if (ReservedTopics.contains(image, topic.id()))
-            return new GrownTopic(topic.name(), Errors.INVALID_REQUEST, "The topic is being restored.");
+        if (ReservedTopics.contains(image, topic.id())
+                || image.remoteLogs().undo().isLocked(topic.id()))
+            return new GrownTopic(topic.name(), Errors.INVALID_REQUEST, "The topic is being saved or restored.");
         // the store may have records of the new partitions
         if (image.remoteLogs().awaitingBackup().contains(topic.id()))
             return new GrownTopic(

@@ -88,6 +88,7 @@ public final class RestoredMetadata {
                     NodeIdAllocated _,
                     ProducerIdsAllocated _,
                     VotersChanged _,
+                    MetadataRecord.TopicLockSet _,
                     DiskQuotaExceeded _ -> Optional.empty();
             case PartitionCreated(var topic, int index, var state) ->
                 Optional.of(new PartitionCreated(topic, index, onOneNode(state, node)));

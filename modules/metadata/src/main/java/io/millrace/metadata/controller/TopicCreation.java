@@ -21,13 +21,13 @@ import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.InsertionOrdered;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,15 +44,15 @@ final class TopicCreation {
     }
 
     ControllerResult create(ClusterImage image, CreateTopics command) {
-        return decide(image, command, TopicNameRules::isCopyOfDelayedRecords);
+        return decide(image, command, false);
     }
 
     /// The same, also with the names that are reserved for links.
     ControllerResult createForLink(ClusterImage image, CreateTopics command) {
-        return decide(image, command, _ -> false);
+        return decide(image, command, true);
     }
 
-    private ControllerResult decide(ClusterImage image, CreateTopics command, Predicate<String> isReserved) {
+    private ControllerResult decide(ClusterImage image, CreateTopics command, boolean isForLink) {
         var budget = new HeapBudget(image);
         var placement = new ReplicaPlacement(image, command.seed());
         var records = new ArrayList<MetadataRecord>();
@@ -70,7 +70,7 @@ final class TopicCreation {
                         rejected(name, Errors.POLICY_VIOLATION, "Excessively large number of partitions per request."));
                 continue;
             }
-            var error = isReserved.test(name)
+            var error = !isForLink && TopicNameRules.isCopyOfDelayedRecords(name)
                     ? error(Errors.INVALID_REQUEST, "The name " + name + " is reserved for a link.")
                     : validateName(image, name, createdNames);
             if (error.isEmpty() && ViewCreation.isView(requested)) {
@@ -93,7 +93,8 @@ final class TopicCreation {
                                 TopicSettings.REPLICATION_FACTOR.name(),
                                 Integer.toString(
                                         partitions.getFirst().replicas().size()));
-                    var topic = new Topic(name, requested.id(), initialStates(image, settings, partitions));
+                    int epoch = isForLink ? 0 : firstEpoch(image, name);
+                    var topic = new Topic(name, requested.id(), initialStates(image, settings, partitions, epoch));
                     addRecords(topic, settings, records);
                     createdNames.add(name);
                     results.add(new CreatedTopic(name, Errors.NONE, null, topic, InsertionOrdered.copyOf(settings)));
@@ -114,9 +115,20 @@ final class TopicCreation {
                         || !requested.assignments().isEmpty());
     }
 
+    /// Running consumers may have positions in a deleted topic of this name. A later epoch tells them that the log was
+    /// truncated to its start (KIP-320), so that they skip no record of the new topic.
+    private static int firstEpoch(ClusterImage image, String name) {
+        return UndoImage.lastDeletion(image, name)
+                .filter(deletion ->
+                        deletion.isRecent(image) && !deletion.saved().readers().isEmpty())
+                .map(deletion -> deletion.leaderEpoch() + 1)
+                .orElse(0);
+    }
+
     private static List<PartitionState> initialStates(
-            ClusterImage image, Map<String, String> settings, List<PartitionState> placed) {
+            ClusterImage image, Map<String, String> settings, List<PartitionState> placed, int epoch) {
         return placed.stream()
+                .map(state -> state.startingIn(epoch))
                 .map(state -> state.withInitialEligibleLeaders(MinInSyncReplicas.ofNewTopic(
                         image, settings, state.replicas().size())))
                 .toList();

@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +112,7 @@ final class ClusterImageBuilder {
             case NodeRegistered(var node) -> {
                 check(!properties.removedNodes().contains(node.id()), "node " + node.id() + " was removed");
                 mutableNodes().put(node.id(), node);
+                unlock(lock -> lock.node() == node.id() && !lock.isValidFor(node));
                 properties = properties.withUsedNodeId(node.id());
             }
             case NodeRemoved(int id) -> {
@@ -119,6 +121,7 @@ final class ClusterImageBuilder {
                                 && !properties.removedNodes().contains(id),
                         "there is no node " + id);
                 mutableNodes().remove(id);
+                unlock(lock -> lock.node() == id);
                 properties = properties.withRemovedNode(id);
                 removeConfigs(ConfigResource.broker(id));
             }
@@ -176,6 +179,11 @@ final class ClusterImageBuilder {
                 check(hasTopic(id) || views.find(id).isPresent(), "there is no topic " + id);
                 remoteLogs.follow(id);
             }
+            case MetadataRecord.TopicLockSet(var lock, boolean isHeld) -> {
+                if (isHeld) remoteLogs.add(lock);
+                else unlock(lock::equals);
+            }
+            case MetadataRecord.DeletionRecorded(var deletion) -> remoteLogs.add(deletion);
             case RestoringSet(boolean isRestoring) -> remoteLogs.setRestoring(isRestoring);
             case RecoveryIndexSet(long index) -> remoteLogs.setRecoveryIndex(index);
             case BackupAwaited(var topic, boolean isAwaited) -> remoteLogs.setAwaitingBackup(topic, isAwaited);
@@ -219,6 +227,11 @@ final class ClusterImageBuilder {
                     else all.put(feature, level);
                 }));
         }
+    }
+
+    /// A topic that was never created gets a tombstone, so that the objects which were copied for it are deleted.
+    private void unlock(Predicate<TopicLock> hasEnded) {
+        for (var lock : remoteLogs.unlock(hasEnded)) if (!hasTopic(lock.topic())) deletedIds.add(lock.topic());
     }
 
     private void changePartitions(UnaryOperator<PartitionState> change) {
@@ -292,6 +305,7 @@ final class ClusterImageBuilder {
                 "topic id " + id + " is already in use");
         checkNewName(name);
         createdNames.put(name, id);
+        remoteLogs.unlock(lock -> lock.topic().equals(id));
         hashSum += ImageHash.ofTopic(id, name);
         changedTopics.put(id, new MutableTopic(id, name, new ArrayList<>()));
     }

@@ -104,6 +104,8 @@ final class ImageRecords {
         if (logs.isRestoring()) records.add(new RestoringSet(true));
         if (logs.isRecovering()) records.add(new RecoveryIndexSet(logs.recoveryIndex()));
         for (var topic : logs.awaitingBackup()) records.add(new BackupAwaited(topic, true));
+        for (var lock : logs.undo().locks()) records.add(new MetadataRecord.TopicLockSet(lock, true));
+        for (var deletion : logs.undo().deletions()) records.add(new MetadataRecord.DeletionRecorded(deletion));
         for (var topic : logs.followed()) records.add(new TopicFollowed(topic));
         for (var topic : new TreeSet<>(logs.topics()))
             logs.ofTopic(topic)

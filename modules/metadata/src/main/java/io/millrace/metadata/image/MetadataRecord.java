@@ -103,6 +103,12 @@ public sealed interface MetadataRecord {
     /// A topic joins or leaves [RemoteLogs#awaitingBackup].
     record BackupAwaited(Uuid topic, boolean isAwaited) implements MetadataRecord {}
 
+    /// A lock has begun or ended. Needs [ClusterLevel#UNDO].
+    record TopicLockSet(TopicLock lock, boolean isHeld) implements MetadataRecord {}
+
+    /// Needs [ClusterLevel#UNDO].
+    record DeletionRecorded(Deletion deletion) implements MetadataRecord {}
+
     record ConfigSet(ConfigResource resource, String name, String value) implements MetadataRecord {}
 
     /// A setting of a resource was removed.

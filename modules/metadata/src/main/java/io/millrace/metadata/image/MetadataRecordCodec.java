@@ -50,7 +50,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 43;
+    private static final int LAST_TYPE = 45;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -315,6 +315,15 @@ public final class MetadataRecordCodec {
                 out.flag(isAwaited);
                 yield 34;
             }
+            case MetadataRecord.TopicLockSet(var lock, boolean isHeld) -> {
+                lock.write(out);
+                out.flag(isHeld);
+                yield 44;
+            }
+            case MetadataRecord.DeletionRecorded(var deletion) -> {
+                deletion.write(out);
+                yield 45;
+            }
             case MetadataRecord.OwnerSet(var object, var ownership) -> {
                 OwnerCodec.write(object, out);
                 out.optional(ownership, value -> OwnerCodec.write(value, out));
@@ -400,6 +409,8 @@ public final class MetadataRecordCodec {
             case 41 -> new EpochsSkipped(in.number(), in.number());
             case 42 -> new Forked(Fork.read(in));
             case 43 -> new MetadataRecord.OwnerSet(OwnerCodec.object(in), in.optional(() -> OwnerCodec.ownership(in)));
+            case 44 -> new MetadataRecord.TopicLockSet(TopicLock.read(in), in.flag());
+            case 45 -> new MetadataRecord.DeletionRecorded(Deletion.read(in));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ public final class RemoteLogs {
     public static final long NO_RECOVERY = -1;
 
     static final RemoteLogs NONE =
-            new RemoteLogs(BucketMap.empty(), StoreClock.NONE, Set.of(), false, NO_RECOVERY, Set.of());
+            new RemoteLogs(BucketMap.empty(), StoreClock.NONE, Set.of(), false, NO_RECOVERY, Set.of(), UndoImage.NONE);
 
     private final BucketMap<Uuid, Map<Integer, RemoteLog>> byTopic;
     private final StoreClock clock;
@@ -27,6 +28,7 @@ public final class RemoteLogs {
     private final boolean isRestoring;
     private final long recoveryIndex;
     private final Set<Uuid> awaitingBackup;
+    private final UndoImage undo;
 
     private RemoteLogs(
             BucketMap<Uuid, Map<Integer, RemoteLog>> byTopic,
@@ -34,13 +36,15 @@ public final class RemoteLogs {
             Set<Uuid> followed,
             boolean isRestoring,
             long recoveryIndex,
-            Set<Uuid> awaitingBackup) {
+            Set<Uuid> awaitingBackup,
+            UndoImage undo) {
         this.byTopic = byTopic;
         this.clock = clock;
         this.followed = followed;
         this.isRestoring = isRestoring;
         this.recoveryIndex = recoveryIndex;
         this.awaitingBackup = awaitingBackup;
+        this.undo = undo;
     }
 
     /// [RemoteLog#NONE] if the partition was never tiered.
@@ -61,6 +65,10 @@ public final class RemoteLogs {
     /// Whether any partition has objects.
     public boolean hasObjects() {
         return byTopic.values().stream().flatMap(logs -> logs.values().stream()).anyMatch(log -> log.objects() != null);
+    }
+
+    public UndoImage undo() {
+        return undo;
     }
 
     public StoreClock clock() {
@@ -114,6 +122,7 @@ public final class RemoteLogs {
         private final RemoteLogs before;
         private final Map<Uuid, Map<Integer, RemoteLog>> changed = new LinkedHashMap<>();
         private StoreClock clock;
+        private UndoImage undo;
         private boolean isRestoring;
         private long recoveryIndex;
 
@@ -126,6 +135,7 @@ public final class RemoteLogs {
         Builder(RemoteLogs before) {
             this.before = before;
             this.clock = before.clock;
+            this.undo = before.undo;
             this.isRestoring = before.isRestoring;
             this.recoveryIndex = before.recoveryIndex;
         }
@@ -136,10 +146,26 @@ public final class RemoteLogs {
         }
 
         void removeTopic(Uuid topic) {
+            unlock(lock -> lock.topic().equals(topic));
             if (changed.containsKey(topic) || before.byTopic.containsKey(topic)) changed.put(topic, new TreeMap<>());
             if (followed != null || before.followed.contains(topic))
                 mutableFollowed().remove(topic);
             if (awaitingBackup != null || before.awaitingBackup.contains(topic)) setAwaitingBackup(topic, false);
+        }
+
+        void add(TopicLock lock) {
+            undo = undo.with(lock);
+        }
+
+        void add(Deletion deletion) {
+            undo = undo.with(deletion);
+        }
+
+        /// Returns the locks that have ended.
+        List<TopicLock> unlock(Predicate<TopicLock> hasEnded) {
+            var ended = undo.locks().stream().filter(hasEnded).toList();
+            undo = undo.withoutLocks(hasEnded);
+            return ended;
         }
 
         void follow(Uuid topic) {
@@ -175,10 +201,11 @@ public final class RemoteLogs {
                     && awaitingBackup == null
                     && recoveryIndex == before.recoveryIndex
                     && clock.equals(before.clock)
+                    && undo.equals(before.undo)
                     && isRestoring == before.isRestoring) return before;
             var topics = followed == null ? before.followed : Collections.unmodifiableSet(followed);
             var awaiting = awaitingBackup == null ? before.awaitingBackup : Collections.unmodifiableSet(awaitingBackup);
-            return new RemoteLogs(buildLogs(), clock, topics, isRestoring, recoveryIndex, awaiting);
+            return new RemoteLogs(buildLogs(), clock, topics, isRestoring, recoveryIndex, awaiting, undo);
         }
 
         private BucketMap<Uuid, Map<Integer, RemoteLog>> buildLogs() {

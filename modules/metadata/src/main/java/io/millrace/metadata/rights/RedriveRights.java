@@ -6,6 +6,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
@@ -33,8 +34,8 @@ public final class RedriveRights {
         var known = sourcesOf(image, deadLetters);
         var id = image.topic(source).map(Topic::id).orElse(Uuid.ZERO_UUID);
         boolean isSource = known.all().stream()
-                .anyMatch(each -> each.kind() != DeadLetterSource.Kind.CLAIMED
-                        && each.topicId().equals(id));
+                .anyMatch(each ->
+                        each.kind() != DeadLetterSource.Kind.CLAIMED && ReservedTopics.continues(id, each.topicId()));
         if (known.isAutomatic() && !isSource)
             return Optional.of(
                     "the cluster has not put records of this topic %s into %s".formatted(source, deadLetters));

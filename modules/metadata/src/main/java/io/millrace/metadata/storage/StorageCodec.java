@@ -37,12 +37,14 @@ public final class StorageCodec {
                 out.number(id);
                 yield 5;
             }
-            case StorageQuery.Upload(var targets) -> {
+            case StorageQuery.Upload(var targets, long imageIndex) -> {
                 out.list(targets, target -> {
                     ValueCodecs.write(target.partition(), out);
                     out.number(target.endOffset());
                 });
-                yield 6;
+                if (imageIndex == 0) yield 6;
+                out.number(imageIndex);
+                yield 8;
             }
             case StorageQuery.RestoreTopic restore -> {
                 out.number(restore.id());
@@ -50,7 +52,10 @@ public final class StorageCodec {
                 out.text(restore.newName());
                 out.optional(restore.atMs(), out::number);
                 out.flag(restore.isUnadopted());
-                yield 7;
+                if (!restore.hasNewOptions()) yield 7;
+                out.flag(restore.merges());
+                out.optional(restore.deletedSinceMs(), out::number);
+                yield 9;
             }
             case StorageQuery.Verify(var topic, boolean isDeep, var cursor) -> {
                 out.text(topic);
@@ -74,12 +79,19 @@ public final class StorageCodec {
             case 1 -> new StorageQuery.Status();
             case 4 -> new StorageQuery.ListBackups();
             case 5 -> new StorageQuery.Flush(in.longNumber());
-            case 6 ->
+            case 6, 8 ->
                 new StorageQuery.Upload(
-                        in.list(() -> new StorageQuery.Upload.Target(ValueCodecs.partitionId(in), in.longNumber())));
-            case 7 ->
+                        in.list(() -> new StorageQuery.Upload.Target(ValueCodecs.partitionId(in), in.longNumber())),
+                        type == 8 ? in.longNumber() : 0);
+            case 7, 9 ->
                 new StorageQuery.RestoreTopic(
-                        in.longNumber(), in.text(), in.text(), in.optional(in::longNumber), in.flag());
+                        in.longNumber(),
+                        in.text(),
+                        in.text(),
+                        in.optional(in::longNumber),
+                        in.flag(),
+                        type == 9 && in.flag(),
+                        type == 9 ? in.optional(in::longNumber) : null);
             case 2 -> new StorageQuery.Verify(in.text(), in.flag(), in.text());
             case 3 -> new StorageQuery.Discard(in.text(), in.flag(), in.flag());
             default -> throw QUERY.unknownTypeError(type);

@@ -89,6 +89,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.DelegationToken;
+import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.LinkSamples;
 import io.millrace.metadata.image.ManifestSummary;
@@ -103,6 +104,7 @@ import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicLock;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.model.OffsetRange;
@@ -254,6 +256,19 @@ class ControllerCommandCodecTest {
             new StoreCommand.SkipIds(1, 2, 3),
             new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.CompleteRecovery(7),
+            new UndoCommand.SetLocks(List.of(new TopicLock(ID, 1, ID, 2)), true),
+            new UndoCommand.RecordDeletions(List.of(new Deletion(
+                    Deletion.Kind.TOPIC,
+                    ID,
+                    "t",
+                    ID,
+                    1,
+                    2,
+                    new Deletion.Saved(3, 4, new TreeMap<>(), List.of("g"), "p")))),
+            new UndoCommand.ReplaceTopic(
+                    new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false),
+                    List.of(new TopicLock(ID, 1, ID, 2)),
+                    List.of(new MetadataRecord.ViewDeleted(ID))),
             new TopicCommand.ReserveTopic(
                     new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false)),
             new TopicCommand.FillTopic(ID, List.of(new MetadataRecord.TopicCreated(ID, "orders"))),

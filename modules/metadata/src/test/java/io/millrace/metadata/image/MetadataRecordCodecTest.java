@@ -193,6 +193,20 @@ class MetadataRecordCodecTest {
             Map.entry(
                     new MetadataRecord.OwnerSet(OwnedObject.queue("q"), new Ownership("o", "f", List.of("s"))),
                     "2b010b" + "010171" + "01016f0166010173"),
+            Map.entry(
+                    new MetadataRecord.TopicLockSet(new TopicLock(ID, 1, ID, 2), true),
+                    "2c01230102030405060708111213141516171802010203040506070811121314151617180401"),
+            Map.entry(
+                    new MetadataRecord.DeletionRecorded(new Deletion(
+                            Deletion.Kind.TOPIC,
+                            ID,
+                            "t",
+                            ID,
+                            1,
+                            2,
+                            new Deletion.Saved(3, 4, new TreeMap<>(Map.of(0, 5L)), List.of("g"), "p"))),
+                    "2d012f0001020304050607081112131415161718017401020304050607081112131415161718"
+                            + "0204060801000a0101670170"),
             Map.entry(new MetadataRecord.BackupAwaited(ID, true), "2201110102030405060708111213141516171801"),
             Map.entry(
                     new DeadLetterSourcesSet(

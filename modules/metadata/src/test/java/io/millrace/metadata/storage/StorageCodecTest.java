@@ -27,6 +27,8 @@ class StorageCodecTest {
                 new StorageQuery.Flush(-7),
                 new StorageQuery.RestoreTopic(1, "a", "b", 2L, false),
                 new StorageQuery.RestoreTopic(1, "a", "b", null, true),
+                new StorageQuery.RestoreTopic(1, "a", "b", null, false, true, 3L),
+                new StorageQuery.Upload(List.of(), 4),
                 new StorageQuery.Upload(
                         List.of(new StorageQuery.Upload.Target(new PartitionId(new Uuid(1, 2), 3), Long.MAX_VALUE))),
                 new StorageQuery.Discard("orders", true, false),

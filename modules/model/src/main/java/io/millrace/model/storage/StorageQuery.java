@@ -40,11 +40,46 @@ public sealed interface StorageQuery {
     /// @param id          random, chosen by the client
     /// @param atMs        later backups and uploads are passed over; null for no limit
     /// @param isUnadopted take the records that are not in the history of this cluster
+    /// @param merges      keep the records of a topic that somebody has created under the same name since
+    /// @param deletedSinceMs bring back the records that the topic has lost since then; null to bring back the
+    topic
     record RestoreTopic(
-            long id, String topic, String newName, @Nullable Long atMs, boolean isUnadopted) implements Job {}
+            long id,
+            String topic,
+            String newName,
+            @Nullable Long atMs,
+            boolean isUnadopted,
+            boolean merges,
+            @Nullable Long deletedSinceMs)
+            implements Job {
+
+        public RestoreTopic(long id, String topic, String newName, @Nullable Long atMs, boolean isUnadopted) {
+            this(id, topic, newName, atMs, isUnadopted, false, null);
+        }
+
+        public boolean wantsLastState() {
+            return atMs == null && !isUnadopted;
+        }
+
+        public boolean keepsName() {
+            return newName.equals(topic);
+        }
+
+        /// Whether it has options that releases before feature level 23 lack.
+        public boolean hasNewOptions() {
+            return merges || deletedSinceMs != null;
+        }
+    }
 
     /// The node that runs a [Flush] asks a leader to upload records at once.
-    record Upload(List<Target> targets) implements StorageQuery {
+    ///
+    /// @param imageIndex the leader first waits for this metadata, so that it obeys the locks in it; 0 if it need
+    not
+    record Upload(List<Target> targets, long imageIndex) implements StorageQuery {
+
+        public Upload(List<Target> targets) {
+            this(targets, 0);
+        }
 
         /// @param endOffset may be beyond the end of the log
         public record Target(PartitionId partition, long endOffset) {}

@@ -1,0 +1,67 @@
+package io.millrace.metadata.image;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import org.apache.kafka.common.Uuid;
+
+/// What `millrace topic restore` has to know about a deletion.
+///
+/// @param predecessor an earlier topic of this name that comes back with this topic; else `Uuid.ZERO_UUID`
+/// @param leaderEpoch the highest of all partitions
+/// @param clockMs     on the [StoreClock]
+public record Deletion(
+        Kind kind, Uuid topic, String name, Uuid predecessor, int leaderEpoch, long clockMs, Saved saved) {
+
+    /// For this time after a deletion, a new topic of the same name counts as the work of clients that still run.
+    private static final long AFTERMATH_MS = Duration.ofHours(1).toMillis();
+
+    /// Encoded by position; append new values at the end.
+    public enum Kind {
+        TOPIC,
+        DELAYED_RECORDS
+    }
+
+    /// The state just before the deletion.
+    ///
+    /// @param backupWallMs of the backup that was taken for it; 0 if there is none
+    /// @param ends         the end offset of each partition whose leader has told it
+    /// @param readers      the groups that had members
+    /// @param problem      why something may not be saved; empty if all is
+    public record Saved(
+            long wallMs, long backupWallMs, SortedMap<Integer, Long> ends, List<String> readers, String problem) {}
+
+    public boolean isRecent(ClusterImage image) {
+        return image.remoteLogs().clock().nowMs() - clockMs < AFTERMATH_MS;
+    }
+
+    public void write(FieldWriter out) {
+        out.choice(kind, List.of(Kind.values()));
+        out.uuid(topic);
+        out.text(name);
+        out.uuid(predecessor);
+        out.number(leaderEpoch);
+        out.number(clockMs);
+        out.number(saved.wallMs());
+        out.number(saved.backupWallMs());
+        out.map(saved.ends(), index -> out.number(index), out::number);
+        out.list(saved.readers(), out::text);
+        out.text(saved.problem());
+    }
+
+    public static Deletion read(FieldReader in) {
+        return new Deletion(
+                in.choice(List.of(Kind.values())),
+                in.uuid(),
+                in.text(),
+                in.uuid(),
+                in.number(),
+                in.longNumber(),
+                new Saved(
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.map(in::number, in::longNumber),
+                        in.list(in::text),
+                        in.text()));
+    }
+}

@@ -1,0 +1,55 @@
+package io.millrace.metadata.image;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/// The part of the metadata with which deletions are undone.
+///
+/// @param deletions the oldest first. That of a topic is recorded beforehand, so the topic may still exist
+public record UndoImage(List<TopicLock> locks, List<Deletion> deletions) {
+
+    static final UndoImage NONE = new UndoImage(List.of(), List.of());
+
+    /// Beyond this, the oldest deletion is forgotten. Its topic is still found in the backups.
+    private static final int MAX_DELETIONS = 1_000;
+
+    public boolean isLocked(Uuid topic) {
+        return !locks.isEmpty() && locks.stream().anyMatch(lock -> lock.topic().equals(topic));
+    }
+
+    /// The last deletion of a topic of this name that is gone.
+    public static Optional<Deletion> lastDeletion(ClusterImage image, String name) {
+        return lastDeletion(image, deletion -> deletion.name().equals(name));
+    }
+
+    /// Empty while the topic exists.
+    public static Optional<Deletion> lastDeletion(ClusterImage image, Uuid topic) {
+        return lastDeletion(image, deletion -> deletion.topic().equals(topic));
+    }
+
+    private static Optional<Deletion> lastDeletion(ClusterImage image, Predicate<Deletion> isWanted) {
+        return image.remoteLogs().undo().deletions().reversed().stream()
+                .filter(isWanted)
+                .filter(deletion -> deletion.kind() == Deletion.Kind.TOPIC
+                        && image.topic(deletion.topic()).isEmpty())
+                .findFirst();
+    }
+
+    UndoImage with(TopicLock lock) {
+        return new UndoImage(Stream.concat(locks.stream(), Stream.of(lock)).toList(), deletions);
+    }
+
+    UndoImage with(Deletion deletion) {
+        var kept = deletions.stream().skip(deletions.size() < MAX_DELETIONS ? 0 : 1);
+        return new UndoImage(locks, Stream.concat(kept, Stream.of(deletion)).toList());
+    }
+
+    UndoImage withoutLocks(Predicate<TopicLock> hasEnded) {
+        return locks.isEmpty()
+                ? this
+                : new UndoImage(locks.stream().filter(hasEnded.negate()).toList(), deletions);
+    }
+}
