@@ -27,6 +27,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>slf4j-tinylog</artifactId><scope>test</scope></dependency>

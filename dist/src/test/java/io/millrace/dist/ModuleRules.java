@@ -59,7 +59,7 @@ final class ModuleRules {
             Map.entry("replica", Set.of("rpc")),
             Map.entry("quorum", Set.of("rpc")),
             Map.entry("queue", Set.of("request")),
-            Map.entry("tiering", Set.of("request")),
+            Map.entry("tiering", Set.of("request", "queue")),
             Map.entry("link", Set.of("request", "queue")),
             Map.entry("broker", Set.of("request", "queue", "tiering", "link")),
             Map.entry("sim", Set.of("node")));

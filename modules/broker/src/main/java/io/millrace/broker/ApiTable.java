@@ -185,6 +185,7 @@ public final class ApiTable {
         int loops = shards.all().size();
         var groups = context.groups();
         var lookup = context.lookup();
+        var deletions = context.storageQueries().deletions();
         var transactions = context.transactions();
         var shareStates = new ShareStateHandlers(context.shares());
         var shareStore = context.shares().stateStore();
@@ -197,8 +198,8 @@ public final class ApiTable {
         register(ApiKeys.FETCH, 4, 18, fetchHandler);
         var logOffsets = new ListOffsetsHandler(
                 lookup, FileTaskRunner.of(shardContext), shardContext.codecs().reader());
-        var listOffsets =
-                new DelayedRecordsHandler<>(logOffsets, ListOffsetsResponseData::new, context.delayedQueries());
+        var listOffsets = new DelayedRecordsHandler<>(
+                logOffsets, ListOffsetsResponseData::new, context.delayedQueries(), deletions);
         register(ApiKeys.LIST_OFFSETS, 1, 11, listOffsets);
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
@@ -217,9 +218,13 @@ public final class ApiTable {
         register(ApiKeys.SASL_HANDSHAKE, 0, 1, SaslHandlers::handshake);
         register(ApiKeys.API_VERSIONS, 0, 5, new ApiVersionsHandler(this::rows, context.nodeId()));
         register(ApiKeys.CREATE_TOPICS, 2, 7, new CreateTopicsHandler(context.topicCreator(), barrier, configs));
-        register(ApiKeys.DELETE_TOPICS, 1, 6, new DeleteTopicsHandler(quorum, barrier, context.mayDeleteTopics()));
+        register(
+                ApiKeys.DELETE_TOPICS,
+                1,
+                6,
+                new DeleteTopicsHandler(quorum, barrier, deletions, context.mayDeleteTopics()));
         var deleteRecords = new DelayedRecordsHandler<>(
-                new DeleteRecordsHandler(lookup), DeleteRecordsResponseData::new, context.delayedQueries());
+                new DeleteRecordsHandler(lookup), DeleteRecordsResponseData::new, context.delayedQueries(), deletions);
         register(ApiKeys.DELETE_RECORDS, 0, 2, deleteRecords);
         register(ApiKeys.INIT_PRODUCER_ID, 0, 5, new InitProducerIdHandler(producerIds, producerIdOnDemand));
         register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, new OffsetForLeaderEpochHandler(lookup));

@@ -1,5 +1,9 @@
 package io.millrace.model;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
 /// The records of a partition that were deleted before a group had committed or finished them. They are counted by
 /// their offsets, like the [ConsumerLag].
 ///
@@ -7,8 +11,13 @@ package io.millrace.model;
 /// @param logStart  the start of the log as it was last seen, while the offset of a consumer group is before it;
 ///                  else 0. A member may have fetched the records in between, so their number can still fall
 /// @param noticedMs when a deletion was last noticed, on the wall clock
-public record DeletedUnread(long passed, long logStart, long noticedMs) {
-    public static final DeletedUnread NONE = new DeletedUnread(0, 0, 0);
+/// @param ranges    in order; they contain the passed records, for a restore of these records
+public record DeletedUnread(long passed, long logStart, long noticedMs, List<OffsetRange> ranges) {
+
+    /// Beyond this, the two closest ranges are joined.
+    public static final int MAX_RANGES = 16;
+
+    public static final DeletedUnread NONE = new DeletedUnread(0, 0, 0, List.of());
 
     /// Their number, for a group whose next offset is `position`.
     public long count(long position) {
@@ -22,18 +31,56 @@ public record DeletedUnread(long passed, long logStart, long noticedMs) {
 
     /// After the log was seen to begin at `start`. That goes back when records are restored.
     public DeletedUnread withLogStart(long start, long position, long nowMs) {
-        return isOutdatedBy(start, position) ? new DeletedUnread(passed, start > position ? start : 0, nowMs) : this;
+        return isOutdatedBy(start, position)
+                ? new DeletedUnread(passed, start > position ? start : 0, nowMs, ranges)
+                : this;
     }
 
     /// After a consumer group has moved its offset.
     public DeletedUnread afterCommit(long from, long to) {
         if (logStart == 0 || (to >= 0 && to < logStart)) return this;
-        return new DeletedUnread(count(from), 0, noticedMs);
+        var settled = new DeletedUnread(passed, 0, noticedMs, ranges);
+        return from < 0 || from >= logStart ? settled : settled.plus(new OffsetRange(from, logStart), noticedMs);
     }
 
-    /// After a share group has gone past further records.
-    public DeletedUnread plus(long records, long nowMs) {
-        return records <= 0 ? this : new DeletedUnread(passed + records, logStart, nowMs);
+    /// After the group has gone past further records.
+    public DeletedUnread plus(OffsetRange records, long nowMs) {
+        var all = new ArrayList<>(ranges);
+        all.add(records);
+        all.sort(Comparator.comparingLong(OffsetRange::first));
+        while (all.size() > 1) {
+            int closest = 1;
+            for (int i = 2; i < all.size(); i++) if (gapBefore(i, all) < gapBefore(closest, all)) closest = i;
+            if (all.size() <= MAX_RANGES && gapBefore(closest, all) > 0) break;
+            var earlier = all.get(closest - 1);
+            all.set(
+                    closest - 1,
+                    new OffsetRange(
+                            earlier.first(),
+                            Math.max(earlier.end(), all.remove(closest).end())));
+        }
+        return new DeletedUnread(passed + records.count(), logStart, nowMs, List.copyOf(all));
+    }
+
+    /// After a restore has brought back the records from `start` on.
+    public DeletedUnread before(long start) {
+        var lost = ranges.stream()
+                .filter(range -> range.first() < start)
+                .map(range -> new OffsetRange(range.first(), Math.min(range.end(), start)))
+                .toList();
+        return lost.isEmpty()
+                ? NONE
+                : new DeletedUnread(
+                        Math.min(
+                                passed,
+                                lost.stream().mapToLong(OffsetRange::count).sum()),
+                        0,
+                        noticedMs,
+                        lost);
+    }
+
+    private static long gapBefore(int index, List<OffsetRange> ranges) {
+        return ranges.get(index).first() - ranges.get(index - 1).end();
     }
 
     /// The later of two counts of a share group. Writes may arrive twice, and older nodes write no count.

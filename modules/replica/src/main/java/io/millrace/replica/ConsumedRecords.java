@@ -35,6 +35,7 @@ public final class ConsumedRecords {
         long end = Math.min(slowest.map(GroupPosition::offset).orElse(0L), partition.lastStableOffset());
         end = Math.min(end, partition.mirror().firstNeededOffset());
         end = Math.min(end, partition.deletions().input().deletionLimit());
+        end = partition.deletions().input().limitRetention(end);
         if (end <= partition.logStartOffset()) return;
         try {
             partition.deletions().deleteBefore(end);

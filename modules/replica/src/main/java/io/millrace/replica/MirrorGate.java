@@ -10,15 +10,15 @@ import io.millrace.replica.AppendResult.Refused;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what producers may write to a partition that is a mirror, or that another cluster is taking over.
+/// Decides what producers may write to a partition that is a mirror, is locked, or moves to another cluster.
 /// Belongs to the partition's loop.
 ///
 /// Invariants:
 ///
 /// 1. Only its link appends to a mirror. After a promotion or failover, that holds until the leader has ended the
 ///    copy.
-/// 2. No transaction begins in a fenced partition, and nothing but its open transactions is appended. So once it
-///    has none, it gets no further record.
+/// 2. No transaction begins in a fenced or locked partition, and nothing but its open transactions is appended. So
+///    once it has none, it gets no further record.
 final class MirrorGate {
 
     private final Partition partition;
@@ -33,6 +33,8 @@ final class MirrorGate {
     @Nullable
     Refused refusal(RecordBatch batch) {
         if (partition.writeMode() instanceof WriteMode.Mirrored(var mirror)) return mirrorRefusal(mirror);
+        if (replication.image().remoteLogs().undo().isLocked(partition.topicId()) && !continuesTransaction(batch))
+            return retry(partition.topic() + " is being saved for a deletion or a restore");
         var exports = replication.image().links().exports(partition.topicId());
         if (exports.isEmpty()) return null;
         return exports.stream()
@@ -45,12 +47,15 @@ final class MirrorGate {
     /// A transactional producer is not told to retry: its transaction would stay open in other partitions, and the
     /// promotion waits for that.
     private @Nullable Refused fenceRefusal(Export export, RecordBatch batch) {
-        if (batch.isTransactional() && partition.isInTransaction(batch.producerId(), batch.producerEpoch()))
-            return null;
+        if (continuesTransaction(batch)) return null;
         if (export.fence() == Export.Fence.HOLDING && !batch.isTransactional())
             return retry("%s is moving to cluster %s".formatted(partition.topic(), export.cluster()));
         return forbidden(
                 "%s has moved to cluster %s: write to it there".formatted(partition.topic(), export.cluster()));
+    }
+
+    private boolean continuesTransaction(RecordBatch batch) {
+        return batch.isTransactional() && partition.isInTransaction(batch.producerId(), batch.producerEpoch());
     }
 
     private Refused mirrorRefusal(Mirror mirror) {

@@ -230,7 +230,8 @@ public final class PartitionTiers extends ReplicaTiers {
         var config = logConfig();
         if (!config.deletesOldSegments()) return;
         long first = local().firstRetainedOffset(config.retentionMs(), config.retentionBytes(), committed);
-        if (first > log.startOffset()) advanceStart(first);
+        if (first > log.startOffset())
+            advanceStart(partition.deletions().input().limitRetention(first));
     }
 
     private void advanceLocalStart(long offset) throws IOException {

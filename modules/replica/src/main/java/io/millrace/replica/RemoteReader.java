@@ -50,6 +50,11 @@ public interface RemoteReader {
         return false;
     }
 
+    /// Whether the store keeps a history of backups, and takes uploads now.
+    default boolean keepsHistory() {
+        return false;
+    }
+
     /// Whether the store belongs to another cluster, so that nothing is uploaded.
     boolean isReadOnly();
 }

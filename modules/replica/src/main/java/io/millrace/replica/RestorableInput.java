@@ -4,16 +4,21 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps deleted records in the object store while a restore may need them. A restore gives up the transactions
 /// whose output is not uploaded, so their groups read their input again. Belongs to the partition's loop.
 ///
 /// A leader does not know who reads its partition, so this applies to every tiered partition of a cluster that has
-/// had transactions.
+/// had transactions. With a history of backups, all records are uploaded before their deletion, so that an operator
+/// can undo it.
 public final class RestorableInput {
 
     /// After this time records are deleted without their upload, so that deletion works while the store is down.
     private static final long MAX_WAIT_MS = 5_000;
+
+    /// Retention starts an upload at most this often, and waits for it for twice as long without any progress.
+    private static final long RETENTION_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -21,6 +26,11 @@ public final class RestorableInput {
     private final ShardReplication replication;
     private long settledStart;
     private long awaitedEnd;
+
+    /// When retention has started an upload, or that upload has advanced; null before the first.
+    private @Nullable Long retentionUploadNs;
+
+    private long seenRemoteEnd;
 
     RestorableInput(Partition partition, ShardReplication replication) {
         this.partition = partition;
@@ -33,9 +43,11 @@ public final class RestorableInput {
     /// @return false if the wait has ended before the upload
     public Promise<Boolean> upload(long offset, long timeoutMs) {
         long end = Math.min(offset, partition.lastStableOffset());
-        if (end <= deletionLimit()) return Promise.completed(true);
+        if (isKept(end)) return Promise.completed(true);
         awaitedEnd = Math.max(awaitedEnd, end);
-        long waitNs = TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs / 2, MAX_WAIT_MS));
+        retentionUploadNs = null;
+        long waitNs = TimeUnit.MILLISECONDS.toNanos(
+                keepsHistory() ? Math.max(timeoutMs / 2, MAX_WAIT_MS) : Math.min(timeoutMs / 2, MAX_WAIT_MS));
         var uploaded = new Promise<Boolean>();
         poll(end, replication.clock().monotonicNs() + waitNs, uploaded);
         return uploaded;
@@ -43,8 +55,39 @@ public final class RestorableInput {
 
     private void poll(long end, long deadlineNs, Promise<Boolean> uploaded) {
         if (!partition.isLeader() || replication.clock().monotonicNs() - deadlineNs >= 0) uploaded.complete(false);
-        else if (end <= deletionLimit()) uploaded.complete(true);
+        else if (isKept(end)) uploaded.complete(true);
         else replication.loop().schedule(POLL_INTERVAL_NS, () -> poll(end, deadlineNs, uploaded));
+    }
+
+    private boolean isKept(long end) {
+        return end <= (keepsHistory() ? uploadedEnd() : deletionLimit());
+    }
+
+    /// Up to where retention may delete now, if it wants to delete the records before `offset`. Has the rest uploaded.
+    long limitRetention(long offset) {
+        long uploaded = uploadedEnd();
+        if (offset <= uploaded || !keepsHistory()) return offset;
+
+        long nowNs = replication.clock().monotonicNs();
+        boolean isUploading = uploaded < awaitedEnd;
+        if (retentionUploadNs == null
+                || (isUploading
+                        ? partition.tiers().remote().endOffset() > seenRemoteEnd
+                        : nowNs - retentionUploadNs >= RETENTION_INTERVAL_NS)) {
+            retentionUploadNs = nowNs;
+            seenRemoteEnd = partition.tiers().remote().endOffset();
+            awaitedEnd = Math.max(awaitedEnd, offset);
+        }
+        return nowNs - retentionUploadNs < 2 * RETENTION_INTERVAL_NS ? uploaded : offset;
+    }
+
+    private boolean keepsHistory() {
+        var store = replication.remoteReader();
+        return store != null && partition.tiers().isCopying() && store.keepsHistory();
+    }
+
+    private long uploadedEnd() {
+        return Math.max(partition.tiers().remote().endOffset(), partition.logStartOffset());
     }
 
     /// A deletion waits for the upload of the records before this offset.
@@ -57,9 +100,7 @@ public final class RestorableInput {
         var tiers = partition.tiers();
         boolean isPostponed =
                 tiers.settings().copyLagMs() > 0 || tiers.settings().copyLagBytes() > 0;
-        return mayBeNeeded() && tiers.isCopying() && !isPostponed
-                ? Math.max(tiers.remote().endOffset(), partition.logStartOffset())
-                : Long.MAX_VALUE;
+        return mayBeNeeded() && tiers.isCopying() && !isPostponed ? uploadedEnd() : Long.MAX_VALUE;
     }
 
     /// No restore from the newest backup, or a later backup, needs the deleted records before this offset.

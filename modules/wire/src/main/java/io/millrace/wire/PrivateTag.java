@@ -47,6 +47,9 @@ public enum PrivateTag {
     /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.
     READERS_OF(20_082),
 
+    // Heartbeat
+    REJOIN(20_130),
+
     // ShareFetch, ShareAcknowledge
     LEASE(20_000),
 

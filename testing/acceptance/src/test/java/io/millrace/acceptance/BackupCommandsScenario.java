@@ -406,7 +406,8 @@ class BackupCommandsScenario {
         cli(node, 0, "topic delete orders --yes");
         try (var slow = RunningClient.consumer(node.bootstrap(), "slow", "other")) {
             slow.awaitCount(1);
-            assertHas("is switched off", cli(node, 0, "topic restore orders --json --at @" + timeMs));
+            cli(node, 0, "topic restore orders --at @" + timeMs);
+            assertHas("orders", cli(node, 0, "group describe slow"));
         }
         awaitManyBackups(node);
         assertEquals(List.of("a", "b", "c"), node.values("orders"));

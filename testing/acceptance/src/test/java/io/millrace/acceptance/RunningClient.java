@@ -6,6 +6,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -13,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -90,7 +92,12 @@ final class RunningClient implements AutoCloseable {
     }
 
     static RunningClient consumer(ClientAccess cluster, String group, String... topics) {
-        var settings = cluster.settings(Map.of(
+        return consumer(cluster, Map.of(), group, topics);
+    }
+
+    /// @param changed replace the usual settings
+    static RunningClient consumer(ClientAccess cluster, Map<String, ?> changed, String group, String... topics) {
+        var settings = new HashMap<String, Object>(cluster.settings(Map.of(
                 "group.id",
                 group,
                 "auto.offset.reset",
@@ -98,15 +105,28 @@ final class RunningClient implements AutoCloseable {
                 "enable.auto.commit",
                 false,
                 "isolation.level",
-                "read_committed"));
+                "read_committed")));
+        settings.putAll(changed);
         return new RunningClient(group + " at " + cluster.bootstrap(), client -> {
             try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
                 consumer.subscribe(List.of(topics));
                 while (!client.isStopping) {
                     var records = consumer.poll(PAUSE);
-                    if (!records.isEmpty()) consumer.commitSync();
+                    if (!records.isEmpty() && !changed.containsKey("enable.auto.commit")) consumer.commitSync();
                     for (var record : records) client.values.add(record.value());
                 }
+            }
+        });
+    }
+
+    /// A worker of a queue, which accepts every job.
+    static RunningClient worker(String bootstrap, String queue, String topic) {
+        var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", queue);
+        return new RunningClient(queue, client -> {
+            try (var consumer =
+                    new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                consumer.subscribe(List.of(topic));
+                while (!client.isStopping) for (var job : consumer.poll(PAUSE)) client.values.add(job.value());
             }
         });
     }

@@ -7,6 +7,7 @@ import io.millrace.model.delay.DelayedQuery;
 import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
+import io.millrace.tiering.report.SafeDeletions;
 import io.millrace.wire.DelayedRecordsField;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -21,9 +22,12 @@ public final class DelayedRecordsHandler<Q extends ApiMessage, R extends ApiMess
     private final ApiHandler<Q, R> ordinary;
     private final Supplier<R> emptyResponse;
     private final DelayedQueries queries;
+    private final SafeDeletions deletions;
 
     /// @param ordinary answers requests without the field
-    public DelayedRecordsHandler(ApiHandler<Q, R> ordinary, Supplier<R> emptyResponse, DelayedQueries queries) {
+    public DelayedRecordsHandler(
+            ApiHandler<Q, R> ordinary, Supplier<R> emptyResponse, DelayedQueries queries, SafeDeletions deletions) {
+        this.deletions = deletions;
         this.ordinary = ordinary;
         this.emptyResponse = emptyResponse;
         this.queries = queries;
@@ -46,6 +50,12 @@ public final class DelayedRecordsHandler<Q extends ApiMessage, R extends ApiMess
         if (question.query() instanceof DelayedQuery.Page
                 && !context.access().allowsForTopic(Operation.READ, question.topic()))
             return Promise.completed(new DelayedAnswer.Failed(refusal, refusal.message()));
-        return queries.answer(context.shard(), question);
+        if (!(question.query() instanceof DelayedQuery.Purge) || question.log() != DelayedRecordsField.ALL_LOGS)
+            return queries.answer(context.shard(), question);
+        return deletions.purgeDelayed(
+                context.shard(),
+                question.topic(),
+                () -> queries.answer(context.shard(), question),
+                new DelayedAnswer.Failed(Errors.NOT_CONTROLLER, "the controller is not available, try again"));
     }
 }

@@ -4,13 +4,20 @@ import io.millrace.metadata.controller.ControllerResponse.DeletedTopic;
 import io.millrace.metadata.controller.ControllerResponse.TopicsDeleted;
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
+import io.millrace.tiering.report.SafeDeletions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -29,10 +36,13 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
 
     private final Quorum quorum;
     private final MetadataBarrier barrier;
+    private final SafeDeletions deletions;
     private final boolean mayDeleteTopics;
 
     /// @param mayDeleteTopics the value of `delete.topic.enable`
-    public DeleteTopicsHandler(Quorum quorum, MetadataBarrier barrier, boolean mayDeleteTopics) {
+    public DeleteTopicsHandler(
+            Quorum quorum, MetadataBarrier barrier, SafeDeletions deletions, boolean mayDeleteTopics) {
+        this.deletions = deletions;
         this.quorum = quorum;
         this.barrier = barrier;
         this.mayDeleteTopics = mayDeleteTopics;
@@ -50,25 +60,50 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
         for (var topic : requested) (hasQuota(context, topic) ? allowed : refused).add(topic);
         var overQuota = results(refused, Errors.THROTTLING_QUOTA_EXCEEDED);
         if (allowed.isEmpty() && !refused.isEmpty()) return Promise.completed(response(context, overQuota));
-        return quorum.submit(new DeleteTopics(allowed), context.shard().loop())
-                .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
-                .map(result -> {
-                    var topics = result instanceof TopicsDeleted(var deleted)
-                            ? deleted
-                            : results(allowed, Errors.NOT_CONTROLLER);
-                    return response(
-                            context,
-                            Stream.concat(overQuota.stream(), topics.stream()).toList());
-                });
+        var image = context.image();
+        var saved = new LinkedHashMap<TopicRef, Uuid>();
+        for (var ref : allowed)
+            find(image, ref)
+                    .filter(topic -> deletions.covers(image, topic))
+                    .ifPresent(topic -> saved.put(ref, topic.id()));
+        return deletions
+                .deleteTopics(
+                        context.shard(),
+                        saved.values().stream().distinct().toList(),
+                        request.timeoutMs(),
+                        () -> delete(context.shard(), allowed, saved),
+                        results(allowed, Errors.NOT_CONTROLLER))
+                .map(topics -> response(
+                        context,
+                        Stream.concat(overQuota.stream(), topics.stream()).toList()));
+    }
+
+    /// While a topic was being saved, another request may have deleted it. A new topic of its name stays.
+    private Promise<List<DeletedTopic>> delete(Shard shard, List<TopicRef> topics, Map<TopicRef, Uuid> saved) {
+        var gone = new ArrayList<TopicRef>();
+        var left = new ArrayList<TopicRef>();
+        for (var ref : topics)
+            (saved.containsKey(ref) && shard.image().topic(saved.get(ref)).isEmpty() ? gone : left).add(ref);
+        return quorum.submit(new DeleteTopics(left), shard.loop())
+                .flatMap(result -> barrier.whenApplied(shard).map(_ -> result))
+                .map(result ->
+                        result instanceof TopicsDeleted(var deleted) ? deleted : results(left, Errors.NOT_CONTROLLER))
+                .map(deleted -> Stream.concat(results(gone, Errors.NONE).stream(), deleted.stream())
+                        .toList());
+    }
+
+    private static Optional<Topic> find(ClusterImage image, TopicRef ref) {
+        return switch (ref) {
+            case TopicRef.ByName(var name) -> image.topic(name);
+            case TopicRef.ById(var id) -> image.topic(id);
+        };
     }
 
     /// Deleting a view uses no quota, because a view has no partitions of its own.
     private static boolean hasQuota(RequestContext context, TopicRef ref) {
-        var topic = switch (ref) {
-            case TopicRef.ByName(var name) -> context.image().topic(name);
-            case TopicRef.ById(var id) -> context.image().topic(id);
-        };
-        int partitions = topic.map(existing -> existing.partitions().size()).orElse(0);
+        int partitions = find(context.image(), ref)
+                .map(existing -> existing.partitions().size())
+                .orElse(0);
         return PartitionChangeQuota.tryUse(context, FIRST_VERSION_WITH_STRICT_QUOTA, partitions);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
+import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupResponse.Done;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
@@ -8,6 +9,7 @@ import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.queue.sharestate.ShareStateStore;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
@@ -55,12 +58,19 @@ public final class AlterShareGroupOffsetsHandler
         var group = request.groupId();
         if (group.isEmpty()) return Promise.completed(refused(context, new Refused(Errors.INVALID_GROUP_ID)));
         var existing = existingPartitions(context, request);
-        return workers.submitIfNone(context.shard(), group, token -> new AddShareState(token, group, existing))
-                .flatMap(result -> switch (result) {
-                    case Done _ -> reset(context, request);
-                    case Refused refused -> Promise.completed(refused(context, refused));
-                    default -> throw GroupErrorMapping.unexpectedResponse(result);
-                });
+        var image = context.image();
+        boolean isRestore = ConnectionState.isNode(context.connection())
+                && existing.byTopic().keySet().stream()
+                        .allMatch(id -> ReservedTopics.contains(image, image.sourceId(id)));
+        LongFunction<GroupCommand> add = token -> new AddShareState(token, group, existing, isRestore);
+        var added = isRestore
+                ? workers.groups().submit(context.shard(), group, add)
+                : workers.submitIfNone(context.shard(), group, add);
+        return added.flatMap(result -> switch (result) {
+            case Done _ -> reset(context, request);
+            case Refused refused -> Promise.completed(refused(context, refused));
+            default -> throw GroupErrorMapping.unexpectedResponse(result);
+        });
     }
 
     private static AlterShareGroupOffsetsResponseData refused(RequestContext context, Refused refused) {

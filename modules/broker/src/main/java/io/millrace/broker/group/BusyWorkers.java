@@ -46,6 +46,10 @@ public final class BusyWorkers {
         this.clock = clock;
     }
 
+    GroupCommandRouter groups() {
+        return groups;
+    }
+
     /// Submits a command that needs a group without members, unless workers hold records or that is unknown.
     Promise<GroupResponse> submitIfNone(Shard caller, String group, LongFunction<GroupCommand> command) {
         return groups.submit(caller, group, token -> new FindShareState(token, group))

@@ -3,7 +3,9 @@ package io.millrace.broker.group;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.request.RequestContext;
@@ -16,7 +18,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the consumer groups that `retention.consumers` names begin at the first record of a partition.
+/// Makes the consumer groups that `retention.consumers` names begin at the first record of a partition, and
+/// also the groups that were reading a deleted topic of the same name.
 ///
 /// A client without a valid offset goes where its `auto.offset.reset` says, by default to the end. It then commits
 /// that offset, and the records before it would be deleted as consumed. So the client gets the first offset
@@ -61,7 +64,9 @@ final class FirstOffsets {
             var topic = image.readableTopic(fetched.topicId())
                     .or(() -> image.readableTopic(fetched.name()))
                     .orElse(null);
-            if (topic == null || !isKeptFor(response.groupId(), topic, image)) continue;
+            if (topic == null
+                    || !(isKeptFor(response.groupId(), topic, image) || wasReading(response.groupId(), topic, image)))
+                continue;
             for (var partition : fetched.partitions()) {
                 int index = partition.partitionIndex();
                 if (partition.errorCode() == Errors.NONE.code()
@@ -71,6 +76,17 @@ final class FirstOffsets {
             }
         }
         return kept;
+    }
+
+    /// A topic that is being restored has no leaders, so the group waits until the restore has set its offsets.
+    private static boolean wasReading(String group, Topic topic, ClusterImage image) {
+        var id = image.sourceId(topic.id());
+        return image.topic(id)
+                .flatMap(source -> UndoImage.lastDeletion(image, source.name()))
+                .filter(deletion -> deletion.saved().readers().contains(group))
+                .filter(deletion ->
+                        ReservedTopics.isRestored(id) ? ReservedTopics.contains(image, id) : deletion.isRecent(image))
+                .isPresent();
     }
 
     /// @param topic may be a view

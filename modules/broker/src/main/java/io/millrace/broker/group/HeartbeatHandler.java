@@ -7,8 +7,11 @@ import io.millrace.coordinator.group.state.GroupResponse.Done;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.request.coordinator.RejoinField;
+import io.millrace.wire.PrivateTag;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,6 +27,10 @@ public final class HeartbeatHandler implements ApiHandler<HeartbeatRequestData, 
 
     @Override
     public Promise<HeartbeatResponseData> handle(RequestContext context, HeartbeatRequestData request) {
+        if (ConnectionState.isNode(context.connection()) && PrivateTag.REJOIN.isIn(request))
+            return groups.submit(context.shard(), request.groupId(), token -> RejoinField.command(token, request))
+                    .map(RejoinField::response);
+
         var member = new MemberRef(request.memberId(), request.groupInstanceId());
         return groups.submit(
                         context.shard(),

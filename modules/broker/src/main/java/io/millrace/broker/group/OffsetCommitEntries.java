@@ -4,6 +4,7 @@ import io.millrace.coordinator.group.state.GroupCommand.OffsetToCommit;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Committed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
@@ -27,11 +28,15 @@ final class OffsetCommitEntries {
 
     private final RequestContext context;
     private final boolean byId;
+    private final @Nullable Errors whileRestored;
     private final List<OffsetToCommit> offsets = new ArrayList<>();
     private final List<ErrorCodeSetter> errorCodeSetters = new ArrayList<>();
 
-    /// @param byId whether the request identifies topics by id instead of name
-    OffsetCommitEntries(RequestContext context, boolean byId) {
+    /// @param byId          whether the request identifies topics by id instead of name
+    /// @param whileRestored the result for a topic that is being restored, whose offset is not stored: nobody has read
+    ///                      that topic yet, so it is a position in an earlier topic. Null to store it
+    OffsetCommitEntries(RequestContext context, boolean byId, @Nullable Errors whileRestored) {
+        this.whileRestored = whileRestored;
         this.context = context;
         this.byId = byId;
     }
@@ -56,6 +61,11 @@ final class OffsetCommitEntries {
             return;
         }
         var existing = topic.get();
+        if (whileRestored != null
+                && ReservedTopics.contains(context.image(), context.image().sourceId(existing.id()))) {
+            setter.set(whileRestored.code());
+            return;
+        }
         int epoch = visibleEpoch(context, leaderEpoch);
         offsets.add(new OffsetToCommit(existing.name(), existing.id(), partition, offset, epoch, metadata));
         errorCodeSetters.add(setter);

@@ -33,7 +33,10 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     @Override
     public Promise<OffsetCommitResponseData> handle(RequestContext context, OffsetCommitRequestData request) {
         var response = new OffsetCommitResponseData();
-        var entries = new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS);
+        // a member that has to retry its commit would not join the rebalance of the restore
+        var whileRestored = request.generationIdOrMemberEpoch() < 0 ? null : Errors.NONE;
+        var entries =
+                new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, whileRestored);
         for (var topic : request.topics()) response.topics().add(addTopic(topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
 

@@ -40,7 +40,8 @@ public final class TxnOffsetCommitHandler
     @Override
     public Promise<TxnOffsetCommitResponseData> handle(RequestContext context, TxnOffsetCommitRequestData request) {
         var response = new TxnOffsetCommitResponseData();
-        var entries = new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS);
+        var entries = new OffsetCommitEntries(
+                context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, Errors.UNKNOWN_TOPIC_OR_PARTITION);
         for (var topic : request.topics()) response.topics().add(addTopic(topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
         if (request.groupId().isEmpty()) {

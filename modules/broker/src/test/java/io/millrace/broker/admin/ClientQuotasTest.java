@@ -18,6 +18,7 @@ import io.millrace.request.TestRequests;
 import io.millrace.request.quota.ClientQuotas;
 import io.millrace.request.quota.QuotaUsage;
 import io.millrace.request.quota.RequestQuotas;
+import io.millrace.tiering.report.SafeDeletions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -214,7 +215,9 @@ class ClientQuotasTest {
 
         var delete = new DeleteTopicsRequestData().setTopicNames(List.of("orders"));
         var deleted = TestRequests.encoded(
-                new DeleteTopicsHandler(quorum, barrier, true).handle(limited(5, usage), delete), 5);
+                new DeleteTopicsHandler(quorum, barrier, new SafeDeletions(fixture.shards, null), true)
+                        .handle(limited(5, usage), delete),
+                5);
         assertEquals(
                 Errors.THROTTLING_QUOTA_EXCEEDED.code(),
                 deleted.responses().iterator().next().errorCode());

@@ -161,7 +161,7 @@ class GroupLagMonitorTest {
         setOfTopic("retention.ms", "10000");
         fixture.append(0, 10, 10);
         commit("g", 0, 1);
-        deleted = new DeletedUnread(7, 0, 1);
+        deleted = new DeletedUnread(7, 0, 1, List.of());
         fixture.clock.advance(2_000);
         runRound();
         assertEquals(20, value(USED, "g", 0));

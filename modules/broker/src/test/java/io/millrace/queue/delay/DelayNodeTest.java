@@ -35,6 +35,7 @@ import io.millrace.request.RecordRangeReader.Chunk;
 import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;
+import io.millrace.tiering.report.SafeDeletions;
 import io.millrace.wire.DelayedRecordsField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -216,7 +217,8 @@ abstract class DelayNodeTest {
                                     (_, _) -> fail("not a query"),
                                     () -> ApiMessageType.fromApiKey(request.apiKey())
                                             .newResponse(),
-                                    delivery.queries())
+                                    delivery.queries(),
+                                    new SafeDeletions(fixture.shards, null))
                             .handle(context, request);
             if (lostResponses == 0) return response.map(Outcome.Response::new);
             lostResponses--;

@@ -25,10 +25,10 @@ import picocli.CommandLine.Parameters;
 /// `millrace topic restore`: brings a topic back from the object store.
 @Command(
         name = "restore",
-        description = "Bring a topic back from a backup in the object store.",
+        description = "Bring a deleted topic, or its deleted records, back from the object store.",
         footer = {
             "",
-            "The topic has no leaders until its objects are copied. After an interruption, repeat the command.",
+            "Applications can keep running. After an interruption, repeat the command.",
             "JSON: {\"topic\",\"backupMs\",\"bytes\",\"partitions\":[{\"partition\",\"startOffset\",\"endOffset\"}],\"warnings\"}"
         })
 final class TopicRestoreCommand extends AdminCommand {
@@ -52,6 +52,18 @@ final class TopicRestoreCommand extends AdminCommand {
             description = "Take the records in the store that this cluster never had, also if no backup names them.")
     private boolean isUnadopted;
 
+    @Option(
+            names = "--deleted-since",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "Bring back the records that a purge or retention has deleted since then, such as -1h.")
+    private @Nullable Long deletedSinceMs;
+
+    @Option(
+            names = "--merge",
+            description = "If somebody has created the topic again: put the old records before the new records.")
+    private boolean merges;
+
     static final class TimeConverter extends OptionConverter<Long> {
 
         TimeConverter() {
@@ -67,7 +79,8 @@ final class TopicRestoreCommand extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var name = Objects.requireNonNullElse(newName, topic);
-        var job = new StorageQuery.RestoreTopic(ThreadLocalRandom.current().nextLong(), topic, name, atMs, isUnadopted);
+        var job = new StorageQuery.RestoreTopic(
+                ThreadLocalRandom.current().nextLong(), topic, name, atMs, isUnadopted, merges, deletedSinceMs);
         try {
             var restored =
                     new StorageRequests(kafka()).await(job, StorageAnswer.RestoredTopic.class, this::showProgress);

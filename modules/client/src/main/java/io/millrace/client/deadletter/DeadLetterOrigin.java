@@ -1,5 +1,6 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import java.nio.ByteBuffer;
@@ -145,7 +146,7 @@ public record DeadLetterOrigin(
     ///
     /// @param current the id of that topic
     public boolean wasReplacedBy(Uuid current) {
-        return topicId != null && !topicId.equals(current);
+        return topicId != null && !ReservedTopics.continues(current, topicId);
     }
 
     private static String reason(String message, String exception) {

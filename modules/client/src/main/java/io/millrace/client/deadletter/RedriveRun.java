@@ -8,10 +8,10 @@ import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.LogRecord;
+import io.millrace.wire.Partitioner;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the dead letters of a topic back to their sources, each once.
@@ -113,8 +113,7 @@ public final class RedriveRun {
     private RedriveTransactions.Route route(Redrive.SourceRecord record, RedriveSource source) {
         int partition = record.partition();
         var key = record.key();
-        if (partition < 0)
-            partition = key == null ? 0 : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % source.partitions();
+        if (partition < 0) partition = key == null ? 0 : Partitioner.MURMUR2.partitionOf(key, source.partitions());
         return new RedriveTransactions.Route(
                 new Target(record.topic(), partition), source.addressees() != null, isForGroup());
     }

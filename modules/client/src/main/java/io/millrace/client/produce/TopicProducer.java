@@ -10,6 +10,7 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
+import io.millrace.wire.Partitioner;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Writes messages to one topic, for one request of a user. A key has the same partition as with Kafka's clients.
@@ -119,7 +119,7 @@ public final class TopicProducer {
     static int partitionOf(NewMessage message, int partitions, int withoutKey) {
         if (message.partition() != null) return message.partition();
         var key = message.key();
-        return key == null ? withoutKey : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % partitions;
+        return key == null ? withoutKey : Partitioner.MURMUR2.partitionOf(key, partitions);
     }
 
     private Producer producerOf(MessageBatch batch) {

@@ -443,7 +443,7 @@ public final class InFlightRecords {
 
     /// The same, and the unfinished records among them count as [#deleted].
     public void advanceStart(long offset, long wallMs) {
-        deleted = deleted.plus(unfinishedCount(offset), wallMs);
+        for (var range : runs.finished().absent(runs.start(), offset)) deleted = deleted.plus(range, wallMs);
         advanceStart(offset);
     }
 

@@ -137,6 +137,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case Join join -> join(join, nowMs);
             case Sync sync -> sync(sync, nowMs);
             case Leave leave -> leave(leave, nowMs);
+            case GroupCommand.Rejoin all -> RejoinRules.decide(groups.get(all.group()), all, context(nowMs), this);
             case FetchOffsets fetch -> OffsetFetchRules.decide(groups.get(fetch.group()), fetch);
             case FindPositions find -> GroupPositionRules.decide(groups, find);
             case DeleteOffsets deletion -> OffsetDeletionRules.decide(groups.get(deletion.group()), deletion);

@@ -209,6 +209,16 @@ public final class OffsetSet {
         return last.bits() == null ? last.end() : last.first() + last.bits().length();
     }
 
+    /// The offsets from `first` to `end` that are not in the set, in order.
+    public List<OffsetRange> absent(long first, long end) {
+        var ranges = new ArrayList<OffsetRange>();
+        for (long next = nextAbsent(first);
+                next < end;
+                next = nextAbsent(ranges.getLast().end()))
+            ranges.add(new OffsetRange(next, Math.min(end, nextPresent(next))));
+        return ranges;
+    }
+
     /// The consecutive offsets, in order.
     public List<OffsetRange> ranges() {
         var ranges = new ArrayList<OffsetRange>();

@@ -59,7 +59,7 @@ public record ShareState(
                 .sorted(Comparator.comparingInt(StateBatch::deliveryCount))
                 .toList();
         long skippedEnd = (other.startOffset > startOffset ? other : this).progress.skippedEnd();
-        var newProgress = new Progress(other.progress.finished(), skippedEnd);
+        var newProgress = new Progress(other.progress.finished(), skippedEnd, other.progress.deleted());
         return after(leaderEpoch, other.startOffset, UNKNOWN_COUNT, all, newProgress)
                 .counted();
     }

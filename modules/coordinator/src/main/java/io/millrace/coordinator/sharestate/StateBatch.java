@@ -19,7 +19,7 @@ public record StateBatch(OffsetRange offsets, DeliveryState state, int deliveryC
     }
 
     /// Other records in the same state.
-    StateBatch at(long first, long end) {
+    public StateBatch at(long first, long end) {
         return new StateBatch(new OffsetRange(first, end), state, deliveryCount, pause, lock);
     }
 

@@ -56,12 +56,18 @@ async function restore(place, signal) {
     action: 'Restore',
     content: [
       field('Topic', h('input', {name: 'topic', required: true, maxlength: 249, autocomplete: 'off', autofocus: true})),
+      field('Bring back', h('select', {name: 'kind'},
+        h('option', {value: ''}, 'the topic, as in the backup'),
+        h('option', {value: 'merge'}, 'the topic, before the messages of its replacement'),
+        h('option', {value: 'deleted'}, 'the messages that were deleted since the backup'))),
       field('Backup', h('select', {name: 'at'}, h('option', {value: ''}, 'the newest that has the topic'), backups.reverse().map(option))),
-      field('New name', h('input', {name: 'as', maxlength: 249, autocomplete: 'off'}), 'Needed if the topic exists'),
+      field('New name', h('input', {name: 'as', maxlength: 249, autocomplete: 'off'}), 'For a copy'),
       status,
     ],
-    submit: async ({topic, at, as}) => {
-      const restored = await runJob('storage/restore', {topic, as, at: at || undefined}, signal,
+    submit: async ({topic, kind, at, as}) => {
+      if (kind === 'deleted' && !at) throw new Error('Choose a backup from before the deletion.');
+      const choice = kind === 'deleted' ? {deleted_since: at} : {at: at || undefined, merge: kind === 'merge'};
+      const restored = await runJob('storage/restore', {topic, as, ...choice}, signal,
         progress => report(status, `Copied ${bytes(progress.copied_bytes)} of ${bytes(progress.total_bytes)}…`));
       report(place, `Restored ${as || topic} with ${bytes(restored.copied_bytes)}.`, restored.warnings);
     },

@@ -93,7 +93,9 @@ final class PartitionDeliveries {
             return Promise.completed(
                     new AcquireResult.Refused(code == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : code));
         }
-        if (isDraining && session.lease() == null) return Promise.completed(AcquireResult.NOTHING);
+        if ((isDraining && session.lease() == null)
+                || shard.image().remoteLogs().undo().isLocked(sourceId(key)))
+            return Promise.completed(AcquireResult.NOTHING);
         var existing = deliveries.get(key);
         if (existing != null && existing.refusal() != Errors.NONE) {
             deliveries.remove(key);

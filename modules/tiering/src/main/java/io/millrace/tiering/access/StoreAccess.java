@@ -1,5 +1,6 @@
 package io.millrace.tiering.access;
 
+import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
@@ -16,6 +17,7 @@ import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.store.ObjectStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
@@ -86,7 +88,7 @@ public final class StoreAccess {
 
     /// Whether the store is still this cluster's, and no restore of a topic needs old objects and backups.
     public boolean mayDelete() {
-        return check.mayDelete() && ReservedTopics.findAny(image()).isEmpty();
+        return check.mayDelete() && !ReservedTopics.isCopying(image());
     }
 
     /// Why this node uploads nothing and takes no backups now; empty if it does.
@@ -99,14 +101,31 @@ public final class StoreAccess {
 
     /// Completes when this loop's image has everything that the controller had decided before the call.
     public Task<ClusterImage> latestImage() {
+        return submit(new StoreCommand.AdvanceStoreClock(StoreClock.NONE));
+    }
+
+    /// Has the controller decide a command. Succeeds when this loop's image has the outcome.
+    public Task<ClusterImage> submit(ControllerCommand command) {
         var peers = context.peers();
-        return peers.sendCommand(new StoreCommand.AdvanceStoreClock(StoreClock.NONE), loop())
+        return peers.sendCommand(command, loop())
                 .then(response -> response instanceof ControllerResponse.Refused refused
                         ? Task.<ClusterImage>failed(refused.message())
                         // in a later task, when the partitions have heard of the image too
                         : shard.whenImageAt(peers.imageIndex())
                                 .flatMap(_ -> after(1))
                                 .then(_ -> Task.of(image())));
+    }
+
+    /// Fails if the store takes longer than `limit` for some work, which goes on.
+    public <T> Task<T> within(Duration limit, Task<T> work) {
+        var limited = new Task<T>();
+        var timer =
+                loop().schedule(limit.toNanos(), () -> limited.complete(Result.failed("the store does not respond")));
+        work.thenAccept(result -> {
+            timer.cancel();
+            if (!limited.result().isDone()) limited.complete(result);
+        });
+        return limited;
     }
 
     /// Completes on this loop after `delayNs`.

@@ -105,7 +105,8 @@ public record Backup(
                     id,
                     Math.min(entry.offset(), end),
                     restoredMetadata(group.group(), entry, end),
-                    skippedEnd > log.startOffset() ? skippedEnd : 0));
+                    skippedEnd > log.startOffset() ? skippedEnd : 0,
+                    entry.state() == null ? null : entry.state().before(end)));
         }
         return new GroupOffsets(group.group(), group.isShareGroup(), offsets);
     }

@@ -7,6 +7,7 @@ import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.model.record.LogRecord;
+import io.millrace.queue.sharestate.ShareStateField;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,8 +28,8 @@ import java.util.zip.InflaterInputStream;
 /// | rest | the fields of the [Backup], compressed with zlib |
 ///
 /// The checksum covers the version, so that damage is not taken for the work of a newer release.
-/// Version 1 lacks the defaults of topics, and what share groups have skipped. Version 2 lacks the [RecentHistory];
-/// a backup without it is written in that version, which older releases read.
+/// Version 1 lacks the defaults of topics, and what share groups have skipped. Version 2 lacks the [RecentHistory],
+/// and version 3 the whole state of share groups. A backup is written in the oldest version that has all its parts.
 public final class BackupCodec {
 
     /// The largest backup that is written or read, before and after compression.
@@ -37,7 +38,8 @@ public final class BackupCodec {
     private static final int MAGIC = 0x4d52424b;
     private static final int FIRST_VERSION = 1;
     private static final int VERSION_WITHOUT_HISTORY = 2;
-    private static final int VERSION = 3;
+    private static final int VERSION_WITHOUT_SHARE_STATES = 3;
+    private static final int VERSION = 4;
     private static final int CRC_POSITION = 4;
     private static final int VERSION_POSITION = 8;
     private static final int HEADER_BYTES = 12;
@@ -66,19 +68,27 @@ public final class BackupCodec {
                 var compressed = new DeflaterOutputStream(out, deflater)) {
             compressed.write(fields);
         }
-        var bytes = ByteBuffer.wrap(out.toByteArray())
-                .putInt(0, MAGIC)
-                .putInt(VERSION_POSITION, backup.recent() == null ? VERSION_WITHOUT_HISTORY : VERSION);
+        var bytes = ByteBuffer.wrap(out.toByteArray()).putInt(0, MAGIC).putInt(VERSION_POSITION, versionOf(backup));
         return bytes.putInt(CRC_POSITION, checksum(bytes)).array();
     }
 
+    private static int versionOf(Backup backup) {
+        if (backup.recent() == null) return VERSION_WITHOUT_HISTORY;
+        return backup.groups().stream()
+                        .flatMap(group -> group.offsets().stream())
+                        .allMatch(entry -> entry.state() == null)
+                ? VERSION_WITHOUT_SHARE_STATES
+                : VERSION;
+    }
+
     private static byte[] fieldsOf(Backup backup) {
+        int version = versionOf(backup);
         var out = new FieldWriter();
         out.number(backup.image().index());
         out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(backup.image().records())));
         out.number(backup.wallMs());
         out.number(backup.intervalMs());
-        out.list(backup.groups(), group -> write(group, out));
+        out.list(backup.groups(), group -> write(group, version, out));
         out.uuid(backup.schemas().topic());
         out.number(backup.schemas().endOffset());
         out.list(backup.schemas().records(), record -> write(record, out));
@@ -92,7 +102,7 @@ public final class BackupCodec {
         return out.toBytes();
     }
 
-    private static void write(GroupOffsets group, FieldWriter out) {
+    private static void write(GroupOffsets group, int version, FieldWriter out) {
         out.text(group.group());
         out.flag(group.isShareGroup());
         out.list(group.offsets(), entry -> {
@@ -100,6 +110,8 @@ public final class BackupCodec {
             out.number(entry.offset());
             out.text(entry.metadata());
             out.number(entry.skippedEnd());
+            if (version > VERSION_WITHOUT_SHARE_STATES)
+                out.optional(entry.state(), state -> out.bytes(ShareStateField.encode(state)));
         });
     }
 
@@ -157,7 +169,12 @@ public final class BackupCodec {
         // the group may have skipped any earlier record, so none counts as consumed
         if (version == FIRST_VERSION)
             return new GroupOffsets.Entry(partition, offset, metadata, isShareGroup ? offset : 0);
-        return new GroupOffsets.Entry(partition, offset, metadata, in.longNumber());
+        return new GroupOffsets.Entry(
+                partition,
+                offset,
+                metadata,
+                in.longNumber(),
+                version > VERSION_WITHOUT_SHARE_STATES ? in.optional(() -> ShareStateField.decode(in.bytes())) : null);
     }
 
     /// A copy, so that it does not keep the whole backup in memory.

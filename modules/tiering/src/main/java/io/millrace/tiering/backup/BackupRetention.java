@@ -72,8 +72,10 @@ final class BackupRetention {
             isLastPinned = !config.history().isZero() && !lastTopics.entrySet().containsAll(topics.entrySet());
             lastKey = written;
             lastTopics = topics;
+            var ofDeletions = new IdSet(image.remoteLogs().undo().deletions().stream()
+                    .mapToLong(deletion -> deletion.saved().backupWallMs()));
             return IntStream.range(0, older.size() - GENERATIONS + 1)
-                    .filter(index -> !isKept(older, index, written.clockMs()))
+                    .filter(index -> !isKept(older, index, written.clockMs(), ofDeletions))
                     .mapToObj(older::get)
                     .toList();
         });
@@ -98,12 +100,12 @@ final class BackupRetention {
         });
     }
 
-    private boolean isKept(List<BackupKey> backups, int index, long nowMs) {
+    private boolean isKept(List<BackupKey> backups, int index, long nowMs, IdSet ofDeletions) {
         var key = backups.get(index);
         long ageMs = nowMs - key.clockMs();
         long historyMs = config.history().toMillis();
         if (!holds.allowsDeletion() && key.clockMs() <= heldSinceMs) return true;
-        if (pins.contains(key.wallMs()))
+        if (pins.contains(key.wallMs()) || ofDeletions.contains(key.wallMs()))
             return ageMs < historyMs + config.deleteDelay().toMillis();
         long stepMs = Math.max(1, (ageMs < DAY_MS ? Math.min(DAY_MS, historyMs) : historyMs) / POINTS);
         return ageMs < historyMs && (index == 0 || backups.get(index - 1).clockMs() / stepMs < key.clockMs() / stepMs);

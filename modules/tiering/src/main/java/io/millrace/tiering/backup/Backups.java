@@ -49,6 +49,7 @@ public final class Backups {
     private final BackupDuty duty;
     private final DelayLogSweep delayLogSweep;
     private final NewerBackups newer;
+    private final TopicSaving saving;
     private boolean isComparing;
     private int failedComparisons;
     private boolean isFailing;
@@ -84,6 +85,7 @@ public final class Backups {
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
         this.newer = new NewerBackups(access, stored, new IdSkip(access, stored, topics));
         this.delayLogSweep = new DelayLogSweep(access, writer::onMissingParts);
+        this.saving = new TopicSaving(access, cluster, this);
         this.duty = new BackupDuty(context.nodeId());
         this.backupWallMs = context.clock().wallMs();
         context.metrics()
@@ -96,6 +98,7 @@ public final class Backups {
     /// Called after the loop has applied a new image.
     public void onMetadataUpdate(ClusterImage before) {
         adoption.poll();
+        saving.locks().releaseUnused();
         if (before.clusterId().isEmpty() || before.remoteLogs().isRecovering()) compare();
         var logs = access.image().remoteLogs();
         if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
@@ -167,7 +170,7 @@ public final class Backups {
 
     /// A flush that this node runs.
     public ClusterFlush newFlush() {
-        return new ClusterFlush(access, cluster, this);
+        return new ClusterFlush(access, cluster, this, null);
     }
 
     /// Takes a backup of the current image, also if another node is on duty.
@@ -299,6 +302,14 @@ public final class Backups {
     /// @return the groups that lack offsets afterwards, each with its first error
     public Promise<Map<String, Errors>> restoreGroups(List<GroupOffsets> groups) {
         return GroupRestore.write(cluster, groups);
+    }
+
+    public TopicSaving saving() {
+        return saving;
+    }
+
+    public RunningGroups runningGroups() {
+        return new RunningGroups(access, cluster);
     }
 
     public NewerBackups newer() {

@@ -1,12 +1,14 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import io.millrace.request.coordinator.CoordinatorLocation;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -39,5 +41,15 @@ interface ClusterClient {
     default Optional<Integer> coordinatorOf(String group) {
         return CoordinatorLocation.find(image(), TopicNameRules.CONSUMER_OFFSETS, group)
                 .map(CoordinatorLocation::node);
+    }
+
+    /// The nodes that coordinate groups.
+    default List<Integer> coordinators() {
+        return image().topic(TopicNameRules.CONSUMER_OFFSETS).stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(PartitionState::hasLeader)
+                .map(PartitionState::leader)
+                .distinct()
+                .toList();
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.storage.StorageCodec;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
@@ -33,9 +34,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// Has the leaders upload the records that they have now, and then takes a backup. Belongs to the first event loop.
 ///
@@ -69,6 +72,13 @@ public final class ClusterFlush {
     /// Where the transactions stood when the flush began.
     private final Map<PartitionId, TransactionPosition> cut = new LinkedHashMap<>();
 
+    /// The topics of a flush that is not for the whole cluster; else null.
+    private final @Nullable List<Uuid> topics;
+
+    /// The offsets of each log, as its leader has last reported them.
+    private final Map<PartitionId, OffsetRange> reported = new LinkedHashMap<>();
+
+    private @Nullable Backup taken;
     private long uploadedRecords;
     private long backupWallMs;
     private boolean isDone;
@@ -76,7 +86,8 @@ public final class ClusterFlush {
     /// When a partition was last uploading without a problem.
     private long hopefulNs;
 
-    ClusterFlush(StoreAccess access, ClusterClient cluster, Backups backups) {
+    ClusterFlush(StoreAccess access, ClusterClient cluster, Backups backups, @Nullable List<Uuid> topics) {
+        this.topics = topics;
         this.access = access;
         this.cluster = cluster;
         this.backups = backups;
@@ -89,7 +100,7 @@ public final class ClusterFlush {
     public Promise<StorageAnswer.Flushed> run(Predicate<PartitionState> isWanted, Duration uploadTime) {
         long startNs = access.nowNs();
         var listed = access.latestImage().then(image -> {
-            image.topics().forEach(topic -> add(topic, isWanted));
+            image.topics().stream().filter(this::includes).forEach(topic -> add(topic, isWanted));
             wanted.addAll(pending.keySet());
             return image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty() || pending.isEmpty()
                     ? Task.done()
@@ -103,11 +114,12 @@ public final class ClusterFlush {
                             && access.nowNs() - startNs < uploadTime.toNanos(),
                     this::askLeaders);
         });
-        var reported = uploaded.then(_ -> backUp(access.nowNs())).result().flatMap(result -> {
+        var checked = uploaded.then(_ -> backUp(access.nowNs())).result().flatMap(result -> {
             reportPending();
             switch (result) {
                 case Result.Success<Long>(var wallMs) -> {
                     backupWallMs = wallMs;
+                    if (topics != null) taken = backups.last().orElse(null);
                     var rolledBack = rolledBackTopics();
                     if (!rolledBack.isEmpty())
                         problems.add("a restore would lack the last transactions of " + String.join(", ", rolledBack));
@@ -119,10 +131,26 @@ public final class ClusterFlush {
             // last, because a node that is not on duty soon forgets its backup
             return result instanceof Result.Success<Long> ? reportMissing() : Promise.completed(true);
         });
-        return reported.map(_ -> {
+        return checked.map(_ -> {
             isDone = true;
             return progress();
         });
+    }
+
+    /// Instead of [#run]: starts the uploads, and finds the offsets of the partitions whose leaders respond.
+    Task<Map<PartitionId, OffsetRange>> survey() {
+        for (var id : Backup.partitions(access.image(), this::includes)) pending.put(id, new Pending());
+        return askLeaders().map(_ -> reported);
+    }
+
+    private boolean includes(Topic topic) {
+        return topics == null || topics.contains(topic.id());
+    }
+
+    /// The backup of a flush of some topics, after [#run].
+    @Nullable
+    Backup backup() {
+        return taken;
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
@@ -140,7 +168,12 @@ public final class ClusterFlush {
         var backup = backups.last().orElse(null);
         if (backup == null || backup.recent() == null) return List.of();
         var names = new TreeSet<String>();
-        Rollback.of(backup.recent().cuts(), backup.image()).partitions().forEach((id, undone) -> {
+        var rollback = new Rollback(
+                backup.recent().cuts(),
+                id -> topics == null || wanted.contains(id)
+                        ? Rollback.storedEnd(backup.image(), id)
+                        : Rollback.UNLIMITED);
+        rollback.partitions().forEach((id, undone) -> {
             var first = cut.isEmpty() ? undone.after() : cut.get(id);
             if (wanted.contains(id) && first != null && first.hasMarkersSince(undone.before()))
                 backup.image().topic(id.topicId()).ifPresent(topic -> names.add(topic.name()));
@@ -187,7 +220,8 @@ public final class ClusterFlush {
 
     private Promise<Boolean> ask(int node, List<StorageQuery.Upload.Target> targets) {
         var request = PrivateTag.STORAGE.add(
-                StorageCodec.encode(new StorageQuery.Upload(targets)),
+                StorageCodec.encode(new StorageQuery.Upload(
+                        targets, topics == null ? 0 : access.image().index())),
                 new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         var sent = cluster.send(
                 node, ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, request, ListPartitionReassignmentsResponseData.class);
@@ -212,6 +246,9 @@ public final class ClusterFlush {
         long records = Math.max(0, progress.targetOffset() - Math.max(storedEnd, progress.firstOffset()));
         uploadedRecords += Math.max(0, partition.records - records);
         partition.records = records;
+        reported.put(
+                progress.partition(),
+                new OffsetRange(Math.min(progress.firstOffset(), progress.targetOffset()), progress.targetOffset()));
         partition.targetOffset = progress.targetOffset();
         partition.problem = progress.problem();
         if (records == 0) pending.remove(progress.partition());

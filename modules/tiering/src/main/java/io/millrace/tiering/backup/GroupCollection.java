@@ -1,11 +1,10 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.image.PartitionState;
-import io.millrace.metadata.image.Topic;
-import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
+import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.tiering.cut.CommitSet;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
@@ -40,10 +39,10 @@ final class GroupCollection {
     private static final int GROUPS_PER_REQUEST = 100;
 
     /// With the types of groups.
-    private static final int LIST_GROUPS_VERSION = 5;
+    static final int LIST_GROUPS_VERSION = 5;
 
     /// With the ids of topics.
-    private static final int OFFSET_FETCH_VERSION = 10;
+    static final int OFFSET_FETCH_VERSION = 10;
 
     /// @param groups see [Backup#groups]
     /// @param stale  how many of them have the offsets of the previous backup
@@ -83,6 +82,12 @@ final class GroupCollection {
         });
     }
 
+    /// The current offsets of these groups, as far as their coordinators respond.
+    static Promise<List<GroupOffsets>> refresh(ClusterClient cluster, List<GroupOffsets> known) {
+        var collection = new GroupCollection(cluster, known);
+        return collection.fetchOffsets().result().map(_ -> List.copyOf(collection.groups.values()));
+    }
+
     private Result result() {
         var found = groups.values().stream()
                 .filter(group -> !group.offsets().isEmpty())
@@ -93,16 +98,7 @@ final class GroupCollection {
     }
 
     private Task<?> listGroups() {
-        var partitions = cluster.image()
-                .topic(TopicNameRules.CONSUMER_OFFSETS)
-                .map(Topic::partitions)
-                .orElse(List.of());
-        return Task.allOf(partitions.stream()
-                .filter(PartitionState::hasLeader)
-                .map(PartitionState::leader)
-                .distinct()
-                .map(this::listGroups)
-                .toList());
+        return Task.allOf(cluster.coordinators().stream().map(this::listGroups).toList());
     }
 
     private Task<?> listGroups(int node) {
@@ -167,6 +163,8 @@ final class GroupCollection {
                     .add(new DescribeShareGroupOffsetsRequestGroup()
                             .setGroupId(name)
                             .setTopics(null));
+        if (cluster.image().level().includes(ClusterLevel.UNDO))
+            request.groups().forEach(ShareStateField::request);
         return cluster.ask(node, 0, request, DescribeShareGroupOffsetsResponseData.class)
                 .onSuccess(data -> data.groups().forEach(this::onStartOffsets));
     }
@@ -175,19 +173,25 @@ final class GroupCollection {
     private void onStartOffsets(DescribeShareGroupOffsetsResponseGroup group) {
         var previous = groups.get(group.groupId());
         if (previous == null || !isAnswer(group.errorCode())) return;
+        answered.add(group.groupId());
         var before = new HashMap<PartitionId, GroupOffsets.Entry>();
         for (var entry : previous.offsets()) before.put(entry.partition(), entry);
         var offsets = new ArrayList<GroupOffsets.Entry>();
         for (var topic : group.topics()) {
             for (var partition : topic.partitions()) {
                 var id = new PartitionId(topic.topicId(), partition.partitionIndex());
-                var entry = partition.startOffset() >= 0
-                        ? new GroupOffsets.Entry(id, partition.startOffset(), "", SkippedEndField.read(partition))
-                        : before.get(id);
+                var state = ShareStateField.read(partition);
+                boolean isUnreadable = state == null && partition.errorCode() != Errors.NONE.code();
+                if (isUnreadable && cluster.image().level().includes(ClusterLevel.UNDO))
+                    answered.remove(group.groupId());
+                var entry = before.get(id);
+                if (partition.startOffset() >= 0 && !isUnreadable)
+                    entry = state == null
+                            ? new GroupOffsets.Entry(id, partition.startOffset(), "", SkippedEndField.read(partition))
+                            : new GroupOffsets.Entry(id, state);
                 if (entry != null) offsets.add(entry);
             }
         }
-        answered.add(group.groupId());
         groups.put(group.groupId(), new GroupOffsets(group.groupId(), true, offsets));
     }
 

@@ -1,9 +1,14 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
+import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
@@ -25,7 +30,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Gives the groups of a restored cluster their offsets. No group has members yet, so this can be repeated.
+/// Gives the groups of a restored cluster or topic their offsets. Nobody reads the partitions yet, so
+/// this can be repeated.
 ///
 /// Leader epochs are not restored: an offset that was moved back to the end of its partition is in another epoch.
 final class GroupRestore {
@@ -79,20 +85,27 @@ final class GroupRestore {
                                 alteration(cluster.image(), group),
                                 AlterShareGroupOffsetsResponseData.class)
                         .map(GroupRestore::errorOf)
-                : cluster.ask(node.get(), OFFSET_COMMIT_VERSION, commit(group), OffsetCommitResponseData.class)
+                : cluster.ask(
+                                node.get(),
+                                OFFSET_COMMIT_VERSION,
+                                commit(cluster.image(), group),
+                                OffsetCommitResponseData.class)
                         .map(GroupRestore::errorOf);
         return code.orElse(_ -> Errors.REQUEST_TIMED_OUT);
     }
 
-    private static OffsetCommitRequestData commit(GroupOffsets group) {
+    private static OffsetCommitRequestData commit(ClusterImage image, GroupOffsets group) {
         var request = new OffsetCommitRequestData().setGroupId(group.group());
         byTopic(group).forEach((id, offsets) -> {
             var topic = new OffsetCommitRequestTopic().setTopicId(id);
+            boolean mayHaveMembers =
+                    image.level().includes(ClusterLevel.UNDO) && ReservedTopics.contains(image, image.sourceId(id));
             for (var entry : offsets)
                 topic.partitions()
                         .add(new OffsetCommitRequestPartition()
                                 .setPartitionIndex(entry.partition().index())
                                 .setCommittedOffset(entry.offset())
+                                .setCommittedLeaderEpoch(mayHaveMembers ? CommittedOffset.RESTORED : -1)
                                 .setCommittedMetadata(entry.metadata()));
             request.topics().add(topic);
         });
@@ -103,10 +116,13 @@ final class GroupRestore {
         var request = new AlterShareGroupOffsetsRequestData().setGroupId(group.group());
         byTopic(group).forEach((id, offsets) -> {
             var topic = new AlterShareGroupOffsetsRequestTopic()
-                    .setTopicName(image.readableTopic(id).orElseThrow().name());
+                    .setTopicName(image.readableTopic(id).map(Topic::name).orElse(""));
             for (var entry : offsets)
                 topic.partitions()
-                        .add(SkippedEndField.with(entry.skippedEnd(), new AlterShareGroupOffsetsRequestPartition())
+                        .add(ShareStateField.with(
+                                        entry.state(),
+                                        SkippedEndField.with(
+                                                entry.skippedEnd(), new AlterShareGroupOffsetsRequestPartition()))
                                 .setPartitionIndex(entry.partition().index())
                                 .setStartOffset(entry.offset()));
             request.topics().add(topic);

@@ -66,7 +66,8 @@ public final class Downloads {
         });
     }
 
-    private static <T> Result<T> verifyAndUse(ByteBuffer bytes, ChunkLocation location, Use<T> use) throws IOException {
+    /// On a file thread.
+    public static <T> Result<T> verifyAndUse(ByteBuffer bytes, ChunkLocation location, Use<T> use) throws IOException {
         try {
             return switch (ChunkContent.verify(bytes, location.chunk())) {
                 case Result.Success<ChunkContent>(var content) -> Result.of(use.apply(content));

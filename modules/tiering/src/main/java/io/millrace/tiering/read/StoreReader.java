@@ -156,6 +156,11 @@ public final class StoreReader implements RemoteReader {
     }
 
     @Override
+    public boolean keepsHistory() {
+        return !access.config().history().isZero() && access.uploadProblem().isEmpty();
+    }
+
+    @Override
     public boolean isReadOnly() {
         return access.config().isReadOnly();
     }

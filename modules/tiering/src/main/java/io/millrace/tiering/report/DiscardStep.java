@@ -52,6 +52,9 @@ final class DiscardStep {
                     Errors.POLICY_VIOLATION,
                     "the topic %s is being restored. Complete that, or delete the topic"
                             .formatted(reserved.get().name())));
+        if (ReservedTopics.isCopying(access.image()))
+            return Promise.completed(
+                    new StorageAnswer.Failed(Errors.POLICY_VIOLATION, "a topic is being restored; wait for that"));
         var checked = access.check().mayDelete()
                 ? Task.done()
                 : refuse("this node cannot delete objects; see `millrace storage status`");

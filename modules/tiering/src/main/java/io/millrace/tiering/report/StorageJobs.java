@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -44,10 +43,8 @@ final class StorageJobs {
     private final List<Runnable> waiting = new ArrayList<>();
 
     /// Starts the job unless it is known.
-    ///
-    /// @param mayRead see [TopicRestore#run]
     Promise<StorageAnswer> answer(
-            StorageQuery.Job query, StorageQueries.Store store, Function<String, Promise<Boolean>> mayRead) {
+            StorageQuery.Job query, StorageQueries.Store store, TopicRestore.Permissions permissions) {
         var context = store.loops().all().getFirst().context();
         if (!jobs.containsKey(query)) {
             var ended = jobs.entrySet().stream()
@@ -59,7 +56,7 @@ final class StorageJobs {
                         Errors.THROTTLING_QUOTA_EXCEEDED,
                         "%d flushes and restores are running; try again later".formatted(MAX_RUNNING)));
             if (jobs.size() >= MAX_KEPT) jobs.remove(ended.getFirst());
-            var started = start(query, context, store.backups(), mayRead);
+            var started = start(query, context, store.backups(), permissions);
             jobs.put(query, started);
             started.outcome().thenAccept(_ -> answerWaiting());
         }
@@ -78,7 +75,7 @@ final class StorageJobs {
     }
 
     private Job start(
-            StorageQuery.Job query, WriteContext context, Backups backups, Function<String, Promise<Boolean>> mayRead) {
+            StorageQuery.Job query, WriteContext context, Backups backups, TopicRestore.Permissions permissions) {
         return switch (query) {
             case StorageQuery.Flush _ -> {
                 var flush = backups.newFlush();
@@ -86,7 +83,7 @@ final class StorageJobs {
             }
             case StorageQuery.RestoreTopic request -> {
                 var restore = new TopicRestore(context, backups, request, () -> isLatest(request));
-                yield new Job(restore.run(mayRead), restore::progress);
+                yield new Job(restore.run(permissions), restore::progress);
             }
         };
     }

@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
 public final class StorageQueries {
 
     /// The store of a node.
-    public record Store(MeteredStore requests, PerShard<ShardTiering> loops, Backups backups) {}
+    public record Store(MeteredStore requests, PerShard<ShardTiering> loops, Backups backups) {
+
+        boolean isReadOnly() {
+            return loops.all().getFirst().context().access().config().isReadOnly();
+        }
+    }
 
     private final ShardContext context;
     private final Shards shards;
@@ -57,7 +62,9 @@ public final class StorageQueries {
             case StorageQuery.Status() -> status(shard);
             case StorageQuery.ListBackups() -> onFirstLoop(shard, StorageQueries::listBackups);
             case StorageQuery.Job job ->
-                ifWritable(shard, own -> jobs.answer(job, own, topic -> mayRead(shard, rights, topic)));
+                ifWritable(
+                        shard,
+                        own -> jobs.answer(job, own, (operation, topic) -> isAllowed(shard, rights, operation, topic)));
             case StorageQuery.Upload upload -> ifWritable(shard, own -> upload(upload, own));
             case StorageQuery.Verify verify ->
                 store == null || orphanSearches == null
@@ -68,12 +75,19 @@ public final class StorageQueries {
         };
     }
 
+    public SafeDeletions deletions() {
+        return new SafeDeletions(
+                shards,
+                store == null || store.isReadOnly() ? null : store.backups().saving());
+    }
+
     /// Asks the loop of a client for its rights, from the first loop.
-    private Promise<Boolean> mayRead(Shard client, Access rights, String topic) {
+    private Promise<Boolean> isAllowed(Shard client, Access rights, Operation operation, String topic) {
         return shards.call(
                 client,
                 shards.all().getFirst(),
-                _ -> Promise.completed(rights.allowsForTopic(Operation.READ, topic)),
+                _ -> Promise.completed((operation == Operation.DELETE && rights.allowsInCluster(operation))
+                        || rights.allowsForTopic(operation, topic)),
                 () -> false);
     }
 
@@ -86,10 +100,14 @@ public final class StorageQueries {
     }
 
     private Promise<StorageAnswer> upload(StorageQuery.Upload query, Store own) {
-        var ofLoops = shards.collect(
-                shards.all().getFirst(),
-                shard -> own.loops().of(shard).flush(query.targets()),
-                List::<UploadProgress>of);
+        var ofLoops = Promise.allOf(
+                shards.all(),
+                loop -> shards.call(
+                        loop,
+                        shards.all().getFirst(),
+                        shard -> shard.whenImageAt(query.imageIndex())
+                                .map(_ -> own.loops().of(shard).flush(query.targets())),
+                        List::<UploadProgress>of));
         return ofLoops.map(all ->
                 new StorageAnswer.Uploading(all.stream().flatMap(List::stream).toList()));
     }
@@ -97,7 +115,7 @@ public final class StorageQueries {
     private Promise<StorageAnswer> ifWritable(Shard caller, Function<Store, Promise<StorageAnswer>> work) {
         return onFirstLoop(
                 caller,
-                own -> own.loops().all().getFirst().context().access().config().isReadOnly()
+                own -> own.isReadOnly()
                         ? Promise.completed(new StorageAnswer.Failed(
                                 Errors.POLICY_VIOLATION, "a read-only cluster writes nothing to its object store"))
                         : work.apply(own));

@@ -2,17 +2,20 @@ package io.millrace.tiering.restore;
 
 import io.millrace.disk.PinnedFile;
 import io.millrace.model.Failure;
-import io.millrace.model.PartitionId;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ScratchFiles;
+import io.millrace.tiering.format.Chunk;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.ObjectBuilder;
 import io.millrace.tiering.format.RemoteObject;
+import io.millrace.tiering.read.Downloads;
 import io.millrace.tiering.write.WriteContext;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +26,15 @@ final class ObjectCopy {
     private static final int MAX_DOWNLOADS = 8;
 
     private final WriteContext context;
-    private final PartitionId source;
+    private final RestoredLog source;
+    private final Downloads.Use<ChunkContent> rewrite;
     private final ScratchFiles.Creation creation;
     private final ObjectBuilder builder;
     private @Nullable PinnedFile file;
 
-    ObjectCopy(WriteContext context, PartitionId source) {
+    /// @param rewrite makes a chunk of the copy from a chunk of the original
+    ObjectCopy(WriteContext context, RestoredLog source, Downloads.Use<ChunkContent> rewrite) {
+        this.rewrite = rewrite;
         var access = context.access();
         this.context = context;
         this.source = source;
@@ -52,10 +58,20 @@ final class ObjectCopy {
         });
     }
 
+    /// Those of the copy, after [#run].
+    List<Chunk> chunks() {
+        return builder.chunks();
+    }
+
     private Task<Boolean> download(ChunkLocation location, int attempt) {
         var access = context.access();
+        Downloads.Use<Boolean> use = content -> add(rewrite.apply(content));
+        if (source.isPlanned(location.object()))
+            return source.chunk(location)
+                    .then(content -> access.onFileThread(
+                            () -> Downloads.verifyAndUse(ByteBuffer.wrap(content.toBytes()), location, use)));
         return context.downloads()
-                .download(source, location, this::add)
+                .download(source.stored().partition(), location, use)
                 .handle(result -> result.hasFailed(Failure.Kind.UNAVAILABLE) && attempt < MAX_DOWNLOADS
                         ? access.after(access.backoffNs(attempt)).then(_ -> download(location, attempt + 1))
                         : Task.completed(result));

@@ -6,10 +6,13 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Failure;
 import io.millrace.model.Task;
 import io.millrace.store.ObjectBody;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.format.ChunkContent;
+import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.ManifestCodec;
 import io.millrace.tiering.format.Page;
@@ -19,6 +22,7 @@ import io.millrace.tiering.garbage.Adoption;
 import io.millrace.tiering.garbage.IdSet;
 import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.read.StoredObjects;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,6 +46,7 @@ public final class RestoredLog {
     private final int highestEpoch;
     private final Map<String, Supplier<Task<byte[]>>> newObjects = new LinkedHashMap<>();
     private final Set<ObjectId> shortened = new HashSet<>();
+    private final List<ObjectId> leftovers = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private RemoteLog remote;
     private @Nullable Completeness completeness;
@@ -62,6 +67,33 @@ public final class RestoredLog {
         return summary == null || replacement != null
                 ? Task.of(Optional.ofNullable(replacement))
                 : stored.contents(summary.manifest());
+    }
+
+    /// The objects with records from the start offset on.
+    Task<List<RemoteObject>> objects() {
+        if (!remote.hasRecords()) return Task.of(List.of());
+        return contents()
+                .require(Optional::isPresent, Failure.Kind.NOT_FOUND, "a manifest has disappeared")
+                .map(contents -> Manifest.objectsFrom(contents.orElseThrow().objects(), remote.startOffset()));
+    }
+
+    Task<List<EpochHistory.Entry>> epochs() {
+        return contents()
+                .map(found ->
+                        found.map(contents -> contents.manifest().epochs()).orElse(List.of()));
+    }
+
+    /// Reads a chunk, also of an object that is only planned.
+    Task<ChunkContent> chunk(ChunkLocation location) {
+        var planned = newObjects.get(stored.key(location.object(), ObjectKeys.Kind.LOG));
+        return planned == null
+                ? stored.chunk(location)
+                : planned.get().tryMap(bytes -> ChunkContent.verify(ByteBuffer.wrap(bytes), location.chunk()));
+    }
+
+    /// Call [#replace] afterwards.
+    void startAt(long offset) {
+        remote = new RemoteLog(remote.version(), offset, null);
     }
 
     /// Gives the partition a new manifest. Its start offset advances to the first object.
@@ -135,7 +167,8 @@ public final class RestoredLog {
                 object -> object.getValue().get().then(bytes -> put(object.getKey(), bytes)));
         return written.then(_ -> contents()).then(contents -> {
             var notes = new Notes(stored.store(), stored.loop(), clusterId);
-            var adopted = IdSet.of(contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds));
+            var adopted = IdSet.of(Stream.concat(
+                    contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds), leftovers.stream()));
             var noted = contents.isEmpty()
                     ? Task.done()
                     : notes.inherited(stored.partition())
@@ -157,17 +190,14 @@ public final class RestoredLog {
                 .then(_ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()));
     }
 
-    /// This log as one of another partition, with the objects that are planned. The others have yet to be copied.
-    RestoredLog movedTo(StoredObjects target) {
-        var moved = new RestoredLog(target, new RemoteLog(1, remote.startOffset(), null), highestEpoch);
-        newObjects.forEach((key, bytes) -> moved.newObjects.put(
-                key.replace(ObjectKeys.prefix(stored.partition()), ObjectKeys.prefix(target.partition())), bytes));
-        return moved;
+    /// Lets sweeps delete these objects too, unless the log has them.
+    void adopt(Stream<ObjectId> objects) {
+        objects.forEach(leftovers::add);
     }
 
-    /// Whether [#write] stores this object.
-    boolean isPlanned(String key) {
-        return newObjects.containsKey(key);
+    /// Whether only [#write] stores this object.
+    boolean isPlanned(ObjectId object) {
+        return newObjects.containsKey(stored.key(object, ObjectKeys.Kind.LOG));
     }
 
     /// The log has only the start of this object. The rest is not adopted, so the object is not either.

@@ -7,6 +7,7 @@ import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.Task;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.tiering.access.ObjectKeys;
@@ -61,7 +62,7 @@ final class TopicSearch {
             var candidates = contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE));
             return Task.forEach(candidates, () -> found == null, this::read);
         });
-        return searched.then(_ -> {
+        return searched.then(_ -> readBackupOfDeletion()).then(_ -> {
             var source = found == null ? nameless : found;
             if (source == null) return Task.of(Optional.<TopicSource>empty());
             return request.atMs() != null
@@ -70,12 +71,24 @@ final class TopicSearch {
         });
     }
 
+    /// A later backup may still have the topic, but no longer the offsets of its groups.
+    private Task<?> readBackupOfDeletion() {
+        var newest = found;
+        if (newest == null || !request.wantsLastState()) return Task.done();
+        long wallMs = UndoImage.lastDeletion(access.image(), newest.topic().id())
+                .map(deletion -> deletion.saved().backupWallMs())
+                .orElse(0L);
+        var keys = allBackups.stream()
+                .filter(key ->
+                        key.wallMs() == wallMs && wallMs != newest.backup().wallMs())
+                .toList();
+        return Task.forEach(keys, this::read);
+    }
+
     /// Only records follow between two backups. With delays not even these do: they may wait in the backup too.
     private Task<Optional<TopicSource>> atTime(TopicSource source, long atMs) {
         var backup = source.backup();
-        boolean hasDelays = backup.image()
-                .config(ConfigResource.topic(source.topic().name()))
-                .containsKey(TopicSettings.DELIVERY_DELAY.name());
+        boolean hasDelays = source.hasDelays();
         if (atMs > backup.wallMs())
             allBackups.stream()
                     .mapToLong(BackupKey::wallMs)
@@ -99,7 +112,7 @@ final class TopicSearch {
             // the cuts of a backup say nothing about the records of another history
             else
                 found = sourceIn(request.isUnadopted() ? backup.withRecent(RecentHistory.EMPTY) : backup)
-                        .orElse(null);
+                        .orElse(found);
         });
     }
 

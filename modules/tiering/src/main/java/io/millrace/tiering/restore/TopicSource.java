@@ -11,13 +11,16 @@ import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.Backup;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The topic that a [TopicRestore] copies.
@@ -30,13 +33,9 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
             List.of(TopicSettings.RETENTION, TopicSettings.RETENTION_BYTES, TopicSettings.CLEANUP_POLICY);
 
     /// The creation of a topic like this one, with no more replicas than the cluster has nodes.
-    TopicCommand.CreateTopics creation(String name, StoreAccess access) {
+    TopicCommand.CreateTopics creation(String name, Uuid id, StoreAccess access) {
         var image = access.image();
-        var settings = settings(access.context().topicValues().apply(image, ""));
-        // an earlier attempt may have stored delayed records by another plan; they are dropped with its topic
-        long attempt = settings.containsKey(TopicSettings.DELIVERY_DELAY.name()) ? access.randomNumber() : 0;
-        var id = ReservedTopics.newId(
-                Objects.hash(topic.id(), topic.partitions().size(), settings, attempt), access.randomNumber());
+        var settings = settings(access);
         var ownFactor = settings.remove(TopicSettings.REPLICATION_FACTOR.name());
         int factor = ownFactor == null
                 ? -1
@@ -51,8 +50,34 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
         return new TopicCommand.CreateTopics(newTopics, defaults, image.topics().size(), false);
     }
 
+    /// An id with which a repetition of the restore continues this attempt.
+    Uuid newId(StoreAccess access) {
+        // an earlier attempt may have stored delayed records by another plan; they are dropped with its topic
+        long attempt = hasDelays() ? access.randomNumber() : 0;
+        return ReservedTopics.newId(
+                Objects.hash(topic.id(), topic.partitions().size(), settings(access), attempt), access.randomNumber());
+    }
+
+    boolean hasDelays() {
+        return backup.image()
+                .config(ConfigResource.topic(topic.name()))
+                .containsKey(TopicSettings.DELIVERY_DELAY.name());
+    }
+
+    /// The settings of the topic, with those that it has inherited.
+    ConfigValues values() {
+        return ConfigValues.of(Objects.requireNonNullElse(backup.topicDefaults(), Map.of()))
+                .overriddenBy(backup.image().config(ConfigResource.topic(topic.name())));
+    }
+
+    Task<TopicPart> plan(StoreAccess access) {
+        return RestorePlan.of(backup, each -> each.id().equals(topic.id()), access.store(), access.loop(), false)
+                .map(plan -> new TopicPart(this, plan, plan.backup().restoredGroups()));
+    }
+
     /// A default that has changed since the backup must not delete the restored records.
-    private SortedMap<String, String> settings(ConfigValues defaults) {
+    private SortedMap<String, String> settings(StoreAccess access) {
+        var defaults = access.context().topicValues().apply(access.image(), "");
         var settings = new TreeMap<>(backup.image().config(ConfigResource.topic(topic.name())));
         var earlier = backup.topicDefaults();
         if (earlier != null)

@@ -7,6 +7,8 @@ import io.millrace.sim.client.Outcome;
 import io.millrace.sim.client.Timeline;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.host.WideAreaNetwork;
+import io.millrace.sim.store.SimBucket;
+import io.millrace.tiering.access.TieringConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +45,23 @@ public final class TestSites {
         var simulation = sites.isEmpty() ? first : first.newSite(random.split());
         simulation.endDiskStalls();
         var site = new Site(simulation, nodes, 2, serverSettings, random.split());
+        return start(site);
+    }
+
+    /// Starts the first cluster, with an object store.
+    public TestSite start(int nodes, SimBucket bucket, TieringConfig config) {
+        first.endDiskStalls();
+        return start(Site.on(bucket, config, 0, first, nodes, random.split()));
+    }
+
+    private TestSite start(Site site) {
         sites.add(site);
         site.start();
         until(
                 "the cluster has started",
                 () -> site.isReady()
-                        && (nodes < 3 || site.image().properties().voters().size() >= 3));
+                        && (site.size() < 3
+                                || site.image().properties().voters().size() >= 3));
         return new TestSite(this, site);
     }
 

@@ -228,7 +228,7 @@ public final class ClassicGroupUpdate {
 
     // Effects:
 
-    void reply(long token, GroupResponse response) {
+    public void reply(long token, GroupResponse response) {
         effects.add(new Effect.Reply<>(token, response));
     }
 

@@ -19,8 +19,8 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides the commits with which a link copies the offsets of a group. The group may have members meanwhile,
-/// which read other topics.
+/// Decides the commits with which a link or a restore copies the offsets of a group. The group may have members
+/// meanwhile, which read other topics.
 ///
 /// Invariant: a copied offset never replaces an offset that was committed in this cluster, unless the commit
 /// says so.
@@ -50,8 +50,8 @@ public final class CopiedOffsetRules {
         for (var copy : commit.offsets()) {
             var metadata = Objects.requireNonNullElse(copy.metadata(), "");
             var keptMetadata = RecordSizeLimits.fits(metadata) ? metadata : "";
-            var offset =
-                    new CommittedOffset(copy.offset(), CommittedOffset.COPIED, keptMetadata, nowMs, -1, copy.topicId());
+            int epoch = copy.leaderEpoch() == CommittedOffset.RESTORED ? -1 : CommittedOffset.COPIED;
+            var offset = new CommittedOffset(copy.offset(), epoch, keptMetadata, nowMs, -1, copy.topicId());
             boolean isKept = group != null && hasOwnOffset(group, copy) && !replacesOwn(group, copy);
             if (!isKept
                     && (group == null || !isCurrent(group.offsets().committed(copy.topic(), copy.partition()), offset)))
@@ -62,7 +62,7 @@ public final class CopiedOffsetRules {
     }
 
     private static boolean replacesOwn(Group group, OffsetToCommit copy) {
-        if (copy.leaderEpoch() != CommittedOffset.MOVED_ON) return copy.leaderEpoch() == CommittedOffset.HANDED_TO_LINK;
+        if (copy.leaderEpoch() != CommittedOffset.MOVED_ON) return copy.leaderEpoch() != CommittedOffset.COPIED;
         return (group.isEmpty() || !group.isSubscribedTo(copy.topic()))
                 && !group.offsets().isPending(copy.topic(), copy.partition());
     }

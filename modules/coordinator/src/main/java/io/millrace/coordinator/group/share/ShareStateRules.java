@@ -66,7 +66,7 @@ public final class ShareStateRules {
 
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, AddShareState add, ClusterView cluster) {
-        if (group != null) {
+        if (group != null && !(add.isRestore() && group instanceof ShareGroup)) {
             var refusal = refusal(group, add.group());
             if (refusal != null) return Decision.reply(add.token(), refusal);
         }

@@ -31,6 +31,9 @@ public record CommittedOffset(
     /// has gone on in another region.
     public static final int MOVED_ON = -4;
 
+    /// In a commit: stored without a leader epoch, in place of any offset. For a topic that is being restored.
+    public static final int RESTORED = -5;
+
     /// Of a group that has lost no records.
     public CommittedOffset(
             long offset, int leaderEpoch, String metadata, long commitTimeMs, long expireTimeMs, Uuid topicId) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// other members have joined or synced. The others come from the host, from timers and from background tasks.
 public sealed interface GroupCommand
         permits ShareGroupCommand,
+                GroupCommand.Rejoin,
                 StreamsGroupCommand,
                 GroupCommand.Join,
                 GroupCommand.Sync,
@@ -106,6 +107,21 @@ public sealed interface GroupCommand
     /// LeaveGroup. A member with an instance id alone is removed by an administrator. Answered by
     /// [GroupResponse.Left].
     record Leave(long token, String group, List<MemberRef> members) implements GroupCommand {}
+
+    /// The restore of a topic makes the members drop their positions. Answered like [Leave] if members are removed;
+    /// else by [GroupResponse.Done] when they have all dropped them, or by `REBALANCE_IN_PROGRESS`.
+    ///
+    /// @param topic   the restored topic
+    /// @param removed how many members an earlier step has removed
+    record Rejoin(long token, String group, Uuid topic, Step step, int removed) implements GroupCommand {
+
+        /// Encoded by position.
+        public enum Step {
+            BEGIN,
+            CHECK,
+            FORCE
+        }
+    }
 
     /// The offset of one partition in an OffsetCommit request.
     ///

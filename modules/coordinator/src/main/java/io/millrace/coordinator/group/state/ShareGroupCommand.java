@@ -39,7 +39,15 @@ public sealed interface ShareGroupCommand extends GroupCommand {
 
     /// AlterShareGroupOffsets: the group gets state in these partitions. It is created if it does not exist. Answered
     /// by [GroupResponse.Done].
-    record AddShareState(long token, String group, PartitionSet partitions) implements ShareGroupCommand {}
+    ///
+    /// @param isRestore whether the partitions are being restored. Nobody can read them, so the group may have members
+    record AddShareState(long token, String group, PartitionSet partitions, boolean isRestore)
+            implements ShareGroupCommand {
+
+        public AddShareState(long token, String group, PartitionSet partitions) {
+            this(token, group, partitions, false);
+        }
+    }
 
     /// DeleteShareGroupOffsets: deletes the group's state in these topics. Answered by
     /// [GroupResponse.ShareOffsetsDeleted].

@@ -27,7 +27,7 @@ final class TopicOffsets {
     private static final int TEXT_BYTES = 96;
 
     /// A [DeletedUnread] with its entry in a map.
-    private static final long DELETED_BYTES = 96;
+    private static final long DELETED_BYTES = 192;
 
     /// Sorted by partition.
     private final PackedRows rows = new PackedRows();

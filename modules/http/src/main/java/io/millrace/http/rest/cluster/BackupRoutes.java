@@ -76,18 +76,23 @@ public final class BackupRoutes {
         var newName = "";
         Long atMs = null;
         boolean isUnadopted = false;
+        boolean merges = false;
+        Long deletedSinceMs = null;
         for (var field = json.nextField(); field != null; field = json.nextField()) {
             switch (field) {
                 case "job" -> id = json.number(MAX_JOB);
                 case "topic" -> topic = json.text();
                 case "as" -> newName = json.text();
                 case "at" -> atMs = RequestTime.parse("at", json.scalar());
+                case "merge" -> merges = json.flag();
+                case "deleted_since" -> deletedSinceMs = RequestTime.parse("deleted_since", json.scalar());
                 case "unadopted" -> isUnadopted = json.flag();
                 default -> throw json.unknownField();
             }
         }
         if (topic.isEmpty()) throw json.invalid("topic is missing");
-        return new StorageQuery.RestoreTopic(id, topic, newName.isEmpty() ? topic : newName, atMs, isUnadopted);
+        return new StorageQuery.RestoreTopic(
+                id, topic, newName.isEmpty() ? topic : newName, atMs, isUnadopted, merges, deletedSinceMs);
     }
 
     private static long newJob() {

@@ -1,0 +1,67 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.Deletion;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.tiering.access.StoreAccess;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// What [TopicSaving] has achieved.
+///
+/// @param backup  null if none was taken
+/// @param logs    the offsets of the partitions whose leaders have responded
+/// @param readers the groups with members, by the topic whose records they read
+/// @param problem why something may not be saved; empty if all is
+public record SavedTopics(
+        @Nullable Backup backup, Map<PartitionId, OffsetRange> logs, Map<Uuid, List<String>> readers, String problem) {
+
+    /// The metadata keeps no more of each.
+    private static final int MAX_READERS = 200;
+
+    private static final int MAX_PROBLEM_CHARS = 300;
+
+    public static SavedTopics nothing(String problem) {
+        return new SavedTopics(null, Map.of(), Map.of(), problem);
+    }
+
+    /// Whether a topic is known to have never had a record.
+    public boolean isUnused(Topic topic) {
+        var ends = ends(topic);
+        return ends.size() == topic.partitions().size()
+                && ends.values().stream().allMatch(end -> end == 0);
+    }
+
+    /// What the metadata keeps about one of the topics.
+    public Deletion deletion(Deletion.Kind kind, Topic topic, Uuid predecessor, StoreAccess access) {
+        var saved = new Deletion.Saved(
+                access.context().clock().wallMs(),
+                backup == null ? 0 : backup.wallMs(),
+                ends(topic),
+                readers.getOrDefault(topic.id(), List.of()).stream()
+                        .distinct()
+                        .limit(MAX_READERS)
+                        .toList(),
+                problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS)));
+        int epoch = topic.partitions().stream()
+                .mapToInt(PartitionState::leaderEpoch)
+                .max()
+                .orElseThrow();
+        return new Deletion(kind, topic.id(), topic.name(), predecessor, epoch, access.committedMs(), saved);
+    }
+
+    private SortedMap<Integer, Long> ends(Topic topic) {
+        var ends = new TreeMap<Integer, Long>();
+        for (int index = 0; index < topic.partitions().size(); index++) {
+            var log = logs.get(new PartitionId(topic.id(), index));
+            if (log != null) ends.put(index, log.end());
+        }
+        return ends;
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.tiering.report;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Promise;
+import io.millrace.model.Task;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import io.millrace.tiering.backup.TopicSaving;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the handlers of any event loop run a deletion through [TopicSaving], also on a node without a store.
+public final class SafeDeletions {
+
+    private final Shards shards;
+    private final @Nullable TopicSaving saving;
+
+    /// @param saving null if the node writes to no store
+    public SafeDeletions(Shards shards, @Nullable TopicSaving saving) {
+        this.shards = shards;
+        this.saving = saving;
+    }
+
+    /// Whether a restore can bring a topic back.
+    public boolean covers(ClusterImage image, Topic topic) {
+        return saving != null
+                && image.level().includes(ClusterLevel.UNDO)
+                && !topic.isInternal()
+                && !topic.name().equals(TopicNameRules.SCHEMAS)
+                && !ReservedTopics.contains(image, topic.id());
+    }
+
+    /// @param topics    that it [#covers]
+    /// @param timeoutMs of the request; half of it is left after the wait for consumers
+    /// @param deletion  runs on the loop of `caller`
+    /// @param failure   the result without a controller
+    public <T> Promise<T> deleteTopics(
+            Shard caller, List<Uuid> topics, int timeoutMs, Supplier<Promise<T>> deletion, T failure) {
+        long maxMs = TopicSaving.COMMIT_WAIT.toMillis();
+        var wait = Duration.ofMillis(timeoutMs > 0 ? Math.min(timeoutMs / 2, maxMs) : maxMs);
+        return topics.isEmpty()
+                ? deletion.get()
+                : run(caller, (own, work) -> own.beforeDeletion(topics, wait, work), deletion, failure);
+    }
+
+    /// The same for the delayed records of any topic.
+    public <T> Promise<T> purgeDelayed(Shard caller, String name, Supplier<Promise<T>> purge, T failure) {
+        return caller.image()
+                .topic(name)
+                .filter(topic -> covers(caller.image(), topic))
+                .map(topic -> run(caller, (own, work) -> own.beforePurge(topic.id(), work), purge, failure))
+                .orElseGet(purge);
+    }
+
+    private <T> Promise<T> run(
+            Shard caller,
+            BiFunction<TopicSaving, Supplier<Promise<T>>, Task<T>> save,
+            Supplier<Promise<T>> deletion,
+            T failure) {
+        var first = shards.all().getFirst();
+        Supplier<Promise<T>> atCaller = () -> shards.call(caller, first, _ -> deletion.get(), () -> failure);
+        return shards.call(
+                first,
+                caller,
+                _ -> save.apply(Objects.requireNonNull(saving), atCaller).orElse(_ -> failure),
+                () -> failure);
+    }
+}

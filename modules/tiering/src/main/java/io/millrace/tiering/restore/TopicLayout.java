@@ -1,0 +1,139 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.model.Failure;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
+import io.millrace.model.record.RecordReader;
+import io.millrace.tiering.access.ConfirmedRead;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.ChunkContent;
+import io.millrace.wire.Partitioner;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// Decides where the records of a [Lineage] go. The first topic keeps its partitions and offsets, and the records of
+/// later topics follow in the partitions of their keys. Belongs to one event loop.
+///
+/// The last chunk of each log tells how producers choose partitions, and where its last record is: consumers that
+/// have read everything need not commit the markers after that record.
+final class TopicLayout {
+
+    private static final int MAX_SAMPLED_KEYS = 200;
+
+    /// @param keys how many of the sampled keys each partitioner puts into this partition
+    private record Tail(long dataEnd, int sampled, Map<Partitioner, Integer> keys) {}
+
+    private final StoreAccess access;
+    private final RestoreWarnings warnings;
+    private final Map<RestoredLog, Tail> tails = new LinkedHashMap<>();
+
+    TopicLayout(StoreAccess access, RestoreWarnings warnings) {
+        this.access = access;
+        this.warnings = warnings;
+    }
+
+    /// The pieces of each partition, in order.
+    Task<List<List<Piece>>> of(List<TopicPart> parts) {
+        var read = Task.forEach(
+                parts,
+                () -> parts.size() > 1,
+                part -> Task.forEachConcurrently(
+                        part.logs(),
+                        Reconciliation.LOGS_AT_A_TIME,
+                        log -> readTail(log, part.topic().partitions().size())));
+        return read.map(_ -> arrange(parts));
+    }
+
+    private List<List<Piece>> arrange(List<TopicPart> parts) {
+        int count = parts.getFirst().topic().partitions().size();
+        var layout = Stream.<List<Piece>>generate(ArrayList::new).limit(count).toList();
+        for (var part : parts) {
+            var logs = part.logs();
+            var partitioner = logs.size() % count == 0 ? null : partitioner(parts.getFirst(), part);
+            for (int source = 0; source < logs.size(); source++) {
+                for (int target = 0; target < count; target++) {
+                    var route = new KeyRoute(source, logs.size(), target, count, partitioner);
+                    if (route.isPossible()) append(layout.get(target), part, logs.get(source), route);
+                }
+            }
+        }
+        return layout;
+    }
+
+    private void append(List<Piece> pieces, TopicPart part, RestoredLog log, KeyRoute route) {
+        long shift = pieces.isEmpty()
+                ? 0
+                : pieces.getLast().shift() + pieces.getLast().end();
+        pieces.add(new Piece(part, log, shift, tailOf(log).dataEnd(), route.takesAll() ? null : route));
+    }
+
+    /// The partitioner that explains nine in ten keys of the first topic; null if there is none.
+    private @Nullable Partitioner partitioner(TopicPart first, TopicPart later) {
+        var sampled = first.logs().stream().map(this::tailOf).toList();
+        int all = sampled.stream().mapToInt(Tail::sampled).sum();
+        for (var partitioner : Partitioner.values())
+            if (all > 0
+                    && sampled.stream()
+                                            .mapToInt(tail -> tail.keys().getOrDefault(partitioner, 0))
+                                            .sum()
+                                    * 10L
+                            >= all * 9L) return partitioner;
+
+        if (later.logs().stream().anyMatch(log -> tailOf(log).sampled() > 0))
+            warnings.add(
+                    "the later topic had another number of partitions, and the partitioner is unknown: its records may not be in the partitions of their keys");
+        return null;
+    }
+
+    private Tail tailOf(RestoredLog log) {
+        return tails.getOrDefault(log, new Tail(log.remote().endOffset(), 0, Map.of()));
+    }
+
+    /// The copy reports a chunk that cannot be read.
+    private Task<?> readTail(RestoredLog log, int partitions) {
+        if (tails.containsKey(log)) return Task.done();
+        return log.objects().then(objects -> {
+            var last = objects.reversed().stream()
+                    .flatMap(object -> object.locations().reversed().stream())
+                    .findFirst();
+            if (last.isEmpty()) return Task.done();
+            int index = log.stored().partition().index();
+            return ConfirmedRead.find(() -> log.chunk(last.get())
+                            .then(content -> access.onFileThread(() -> scan(content, index, partitions))))
+                    .onSuccess(found -> found.ifPresent(tail -> tails.put(log, tail)));
+        });
+    }
+
+    private Result<Tail> scan(ChunkContent content, int index, int partitions) {
+        var batches = content.batches();
+        var isAborted = content.isAborted();
+        long dataEnd = batches.getFirst().baseOffset();
+        var keys = new LinkedHashSet<ByteBuffer>();
+        try {
+            for (var batch : batches.reversed()) {
+                if (batch.isControl() || batch.recordCount() == 0 || isAborted.test(batch)) continue;
+                dataEnd = Math.max(dataEnd, batch.endOffset());
+                if (keys.size() >= MAX_SAMPLED_KEYS) break;
+                access.context().codecs().reader().read(batch, record -> {
+                    if (record.key() != null && keys.size() < MAX_SAMPLED_KEYS)
+                        keys.add(ByteBuffer.wrap(Utils.toArray(record.key())));
+                });
+            }
+        } catch (RecordReader.MalformedRecords e) {
+            return Result.failed(Failure.Kind.INVALID, String.valueOf(e.getMessage()));
+        }
+        var matches = new EnumMap<Partitioner, Integer>(Partitioner.class);
+        for (var partitioner : Partitioner.values())
+            for (var key : keys)
+                if (partitioner.partitionOf(key, partitions) == index) matches.merge(partitioner, 1, Integer::sum);
+        return Result.of(new Tail(dataEnd, keys.size(), matches));
+    }
+}
