@@ -177,7 +177,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} records of {{ $labels.topic }} were deleted before group {{ $labels.group }} read them"
-          action: "Check the retention and the audit log. With backups, `millrace topic restore` brings them back."
+          action: "Check the retention and the audit log. With backups, `millrace topic restore --deleted-since` brings them back."
 
       - alert: MillraceQueueHeldUp
         expr: max by (group, topic, reason) (millrace_share_stalled) > 0
