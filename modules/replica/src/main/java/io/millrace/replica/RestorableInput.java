@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// whose output is not uploaded, so their groups read their input again. Belongs to the partition's loop.
 ///
 /// A leader does not know who reads its partition, so this applies to every tiered partition of a cluster that has
-/// had transactions. With a history of backups, all records are uploaded before their deletion, so that an operator
-/// can undo it.
+/// had transactions. With a history of backups, all records are uploaded before their deletion, so that an
+/// operator can undo it.
 public final class RestorableInput {
 
     /// After this time records are deleted without their upload, so that deletion works while the store is down.
@@ -63,7 +63,8 @@ public final class RestorableInput {
         return end <= (keepsHistory() ? uploadedEnd() : deletionLimit());
     }
 
-    /// Up to where retention may delete now, if it wants to delete the records before `offset`. Has the rest uploaded.
+    /// Up to where retention may delete now, if it wants to delete the records before `offset`. Has the rest
+    /// uploaded.
     long limitRetention(long offset) {
         long uploaded = uploadedEnd();
         if (offset <= uploaded || !keepsHistory()) return offset;

@@ -84,8 +84,8 @@ public final class OwnerHandlers {
                 .orElseGet(() -> ordinary.handle(context, request));
     }
 
-    /// The response has one result for all changes. `validateOnly` checks only the permissions, because the objects
-    /// need not exist yet.
+    /// The response has one result for all changes. `validateOnly` checks only the permissions, because the
+    /// objects need not exist yet.
     public ApiHandler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> altering(
             ApiHandler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> ordinary) {
         return (context, request) -> PrivateTag.OWNERS

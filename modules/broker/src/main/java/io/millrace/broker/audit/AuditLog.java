@@ -62,8 +62,8 @@ public final class AuditLog implements AuditTrail {
             ApiKeys.DELETE_SHARE_GROUP_STATE,
             ApiKeys.UPDATE_FEATURES);
 
-    /// Clients repeat a request about a job in the object store until it is done. Within this time, the same request
-    /// with the same outcome gets no further line.
+    /// Clients repeat a request about a job in the object store until it is done. Within this time, the same
+    /// request with the same outcome gets no further line.
     private static final long POLL_WINDOW_MS = 60_000;
 
     /// Older jobs are forgotten, and logged again.

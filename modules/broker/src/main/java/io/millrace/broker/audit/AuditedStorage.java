@@ -6,7 +6,8 @@ import io.millrace.model.storage.StorageQuery;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What a request changes in the object store. It names the action too, since all these requests have the same API.
+/// What a request changes in the object store. It names the action too, since all these requests have the same
+/// API.
 final class AuditedStorage {
 
     private static final String JOB = "storage job ";

@@ -33,8 +33,8 @@ final class OffsetCommitEntries {
     private final List<ErrorCodeSetter> errorCodeSetters = new ArrayList<>();
 
     /// @param byId          whether the request identifies topics by id instead of name
-    /// @param whileRestored the result for a topic that is being restored, whose offset is not stored: nobody has read
-    ///                      that topic yet, so it is a position in an earlier topic. Null to store it
+    /// @param whileRestored the result for a topic that is being restored, whose offset is not stored: nobody has
+    ///                      read that topic yet, so it is a position in an earlier topic. Null to store it
     OffsetCommitEntries(RequestContext context, boolean byId, @Nullable Errors whileRestored) {
         this.whileRestored = whileRestored;
         this.context = context;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
-/// Recognises the topics in which Kafka Connect keeps its connectors, offsets and statuses. Their names are settings
-/// of the workers, but they are compacted, and every worker reads them all the time.
+/// Recognises the topics in which Kafka Connect keeps its connectors, offsets and statuses. Their names are
+/// settings of the workers, but they are compacted, and every worker reads them all the time.
 final class ConnectTopics {
 
     private static final Pattern USUAL_NAME = Pattern.compile("(?i).*(connect|mm2).*(config|offset|status).*");
@@ -31,7 +31,8 @@ final class ConnectTopics {
         return among(compacted, groups, ClientList.of(new NodeSurvey(kafka), ClientQuery.of("", "")));
     }
 
-    /// @param groups of running workers. Older workers have no client ids, so their consumers are named after the group
+    /// @param groups of running workers. Older workers have no client ids, so their consumers are named after the
+    ///               group
     static List<String> among(List<String> compacted, List<String> groups, ClientList clients) {
         var read = new HashSet<String>();
         var unseen = new HashSet<>(groups);

@@ -5,7 +5,8 @@ import io.millrace.client.plan.Costs;
 import io.millrace.client.plan.Plan;
 import picocli.CommandLine.Option;
 
-/// The option `--dry-run` of a command that runs a [Plan]. With or without it, the command prints the plan's costs.
+/// The option `--dry-run` of a command that runs a [Plan]. With or without it, the command prints the plan's
+/// costs.
 public final class DryRun {
 
     @Option(names = "--dry-run", description = "Check and print the steps, and change nothing.")

@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the requests of one survey until its time is up, and does not wait twice for a silent node. Any thread may
-/// use it.
+/// Sends the requests of one survey until its time is up, and does not wait twice for a silent node. Any thread
+/// may use it.
 final class LimitedSender implements RequestSender {
 
     private static final Logger LOG = LoggerFactory.getLogger(LimitedSender.class);
@@ -66,7 +66,8 @@ final class LimitedSender implements RequestSender {
         return Collections.min(List.of(left, timeout));
     }
 
-    /// Without the image, a lookup that waits for a leader has to send a request, which ends it after the deadline.
+    /// Without the image, a lookup that waits for a leader has to send a request, which ends it after the
+    /// deadline.
     @Override
     public Optional<ClusterImage> localImage() {
         return kafka.localImage().filter(_ -> System.nanoTime() - deadlineNs < 0);

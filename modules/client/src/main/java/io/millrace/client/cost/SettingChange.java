@@ -54,7 +54,8 @@ record SettingChange(ConfigResource resource, Map<String, @Nullable String> chan
         return ChangeSettings.subject(resource.type(), resource.name());
     }
 
-    /// @param name of a setting of the resource; for a node also that of a topic's setting, which gives its default
+    /// @param name of a setting of the resource; for a node also that of a topic's setting, which gives its
+    ///             default
     Optional<String> before(String name) {
         return valueWith(name, Map.of());
     }

@@ -21,7 +21,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what changes of settings mean: old and new values, fewer replicas, and which records topics no longer keep.
+/// Finds what changes of settings mean: old and new values, fewer replicas, and which records topics no longer
+/// keep.
 ///
 /// @param costs   gets the costs that need no counting
 /// @param cutoffs gets a topic and what it no longer keeps

@@ -11,8 +11,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// ACLs as a person has typed them. A permission with a typing error is noticed at once, but such a denial silently
-/// denies nothing. So a denial also holds for what it evidently means. A permission is never widened.
+/// ACLs as a person has typed them. A permission with a typing error is noticed at once, but such a denial
+/// silently denies nothing. So a denial also holds for what it evidently means. A permission is never widened.
 public record TypedAcls(List<Acl> typed) {
 
     /// A field with more names is taken as it is, because the names of the fields multiply.

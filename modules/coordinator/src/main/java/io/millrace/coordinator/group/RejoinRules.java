@@ -19,10 +19,11 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the members of a group drop their positions in a restored topic, so that they fetch the committed offsets.
+/// Makes the members of a group drop their positions in a restored topic, so that they fetch the committed
+/// offsets.
 ///
-/// With an eager assignor, members drop them in any rebalance. If the server assigns partitions, they drop them with
-/// the deleted topic. All other members keep their partitions until they are removed from the group.
+/// With an eager assignor, members drop them in any rebalance. If the server assigns partitions, they drop them
+/// with the deleted topic. All other members keep their partitions until they are removed from the group.
 final class RejoinRules {
 
     /// Those of Java, librdkafka, Sarama and KafkaJS.

@@ -90,7 +90,8 @@ final class OwnerRules {
         };
     }
 
-    /// The users, quotas and ACLs with their settings. ACLs can be many, so they are listed only if they are needed.
+    /// The users, quotas and ACLs with their settings. ACLs can be many, so they are listed only if they are
+    /// needed.
     private static Map<OwnedObject, Set<String>> accessObjects(ClusterImage image, List<OwnerChange> changes) {
         var access = image.accessControl();
         var objects = new HashMap<OwnedObject, Set<String>>();

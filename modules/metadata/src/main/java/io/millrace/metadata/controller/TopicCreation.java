@@ -115,8 +115,8 @@ final class TopicCreation {
                         || !requested.assignments().isEmpty());
     }
 
-    /// Running consumers may have positions in a deleted topic of this name. A later epoch tells them that the log was
-    /// truncated to its start (KIP-320), so that they skip no record of the new topic.
+    /// Running consumers may have positions in a deleted topic of this name. A later epoch tells them that the log
+    /// was truncated to its start (KIP-320), so that they skip no record of the new topic.
     private static int firstEpoch(ClusterImage image, String name) {
         return UndoImage.lastDeletion(image, name)
                 .filter(deletion ->

@@ -11,7 +11,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Decides each [UndoCommand].
 ///
-/// Invariant: a restore replaces a topic only if its lock has lasted, so the topic has no record that is not saved.
+/// Invariant: a restore replaces a topic only if its lock has lasted, so the topic has no record that is not
+/// saved.
 final class UndoRules {
 
     private UndoRules() {}

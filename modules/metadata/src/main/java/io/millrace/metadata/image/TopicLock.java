@@ -2,8 +2,9 @@ package io.millrace.metadata.image;
 
 import org.apache.kafka.common.Uuid;
 
-/// While a node saves a topic in the object store, the topic takes no records and its queues hand out no jobs. A lock
-/// on a topic that does not exist yet stops all deletion in the store, since a restore is copying objects for it.
+/// While a node saves a topic in the object store, the topic takes no records and its queues hand out no jobs. A
+/// lock on a topic that does not exist yet stops all deletion in the store, since a restore is copying objects for
+/// it.
 ///
 /// A lock ends when its node releases it, is fenced or restarts, and when its topic is created or deleted.
 ///

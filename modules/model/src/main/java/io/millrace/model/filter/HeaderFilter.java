@@ -55,8 +55,8 @@ public final class HeaderFilter {
         return FilterParser.parse(withPlainSpaces(text));
     }
 
-    /// Replaces no-break and zero-width spaces outside of quotes. They come with text that is copied from a web page,
-    /// and older releases cannot parse them.
+    /// Replaces no-break and zero-width spaces outside of quotes. They come with text that is copied from a web
+    /// page, and older releases cannot parse them.
     public static String withPlainSpaces(String text) {
         return QUOTED_OR_SPACE.matcher(text).replaceAll(found -> found.group(1) == null ? " " : "$1");
     }

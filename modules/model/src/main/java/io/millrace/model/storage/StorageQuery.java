@@ -41,8 +41,7 @@ public sealed interface StorageQuery {
     /// @param atMs        later backups and uploads are passed over; null for no limit
     /// @param isUnadopted take the records that are not in the history of this cluster
     /// @param merges      keep the records of a topic that somebody has created under the same name since
-    /// @param deletedSinceMs bring back the records that the topic has lost since then; null to bring back the
-    topic
+    /// @param deletedSinceMs bring back the records that the topic has lost since then; may be null
     record RestoreTopic(
             long id,
             String topic,
@@ -73,8 +72,7 @@ public sealed interface StorageQuery {
 
     /// The node that runs a [Flush] asks a leader to upload records at once.
     ///
-    /// @param imageIndex the leader first waits for this metadata, so that it obeys the locks in it; 0 if it need
-    not
+    /// @param imageIndex the leader first waits for this metadata, with its locks; 0 if it need not
     record Upload(List<Target> targets, long imageIndex) implements StorageQuery {
 
         public Upload(List<Target> targets) {

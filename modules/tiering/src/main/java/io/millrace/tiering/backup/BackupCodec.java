@@ -28,8 +28,9 @@ import java.util.zip.InflaterInputStream;
 /// | rest | the fields of the [Backup], compressed with zlib |
 ///
 /// The checksum covers the version, so that damage is not taken for the work of a newer release.
-/// Version 1 lacks the defaults of topics, and what share groups have skipped. Version 2 lacks the [RecentHistory],
-/// and version 3 the whole state of share groups. A backup is written in the oldest version that has all its parts.
+/// Version 1 lacks the defaults of topics, and what share groups have skipped. Version 2 lacks the
+/// [RecentHistory], and version 3 the whole state of share groups. A backup is written in the oldest version that
+/// has all its parts.
 public final class BackupCodec {
 
     /// The largest backup that is written or read, before and after compression.

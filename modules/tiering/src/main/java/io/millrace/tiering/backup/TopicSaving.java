@@ -20,8 +20,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves topics in the store before they are deleted or replaced: locks them, lets their groups commit, uploads their
-/// last records, and takes a backup. Belongs to the first event loop.
+/// Saves topics in the store before they are deleted or replaced: locks them, lets their groups commit, uploads
+/// their last records, and takes a backup. Belongs to the first event loop.
 ///
 /// Invariant: no failure of the store prevents a deletion. The metadata records what was not saved.
 public final class TopicSaving {

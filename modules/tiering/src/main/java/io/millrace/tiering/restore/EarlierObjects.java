@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Extends a log backwards, with the objects that the history still has of its deleted records. No backup need name
-/// them: each was in a manifest once. Changes nothing in the store.
+/// Extends a log backwards, with the objects that the history still has of its deleted records. No backup need
+/// name them: each was in a manifest once. Changes nothing in the store.
 final class EarlierObjects {
 
     private static final int MANIFESTS_AT_A_TIME = 4;

@@ -18,8 +18,8 @@ import org.apache.kafka.common.Uuid;
 
 /// Computes where groups continue in a restored topic, from their offsets in the topics of its [Lineage].
 ///
-/// Invariant: a group skips no record of a topic that it was reading. A share group also repeats no finished job. A
-/// consumer group has one offset in a partition, so it repeats the later pieces if it had not finished a piece.
+/// Invariant: a group skips no record of a topic that it was reading. A share group also repeats no finished job.
+/// A consumer group has one offset in a partition, so it repeats the later pieces if it had not finished a piece.
 final class GroupMerge {
 
     /// @param topic a topic or a view
@@ -119,8 +119,8 @@ final class GroupMerge {
         return new GroupOffsets.Entry(partition, position, metadata);
     }
 
-    /// Jobs that were deleted unfinished are still to do, and so are those that were skipped at the start of a later
-    /// piece.
+    /// Jobs that were deleted unfinished are still to do, and so are those that were skipped at the start of a
+    /// later piece.
     private static ShareState shareState(List<Piece> pieces, Map<PartitionId, GroupOffsets.Entry> known) {
         long first = pieces.getFirst().shift();
         long skippedEnd = first;

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/// What comes back with a topic that keeps its name: its views, the settings of its queues and groups, and the owners
-/// of all these.
+/// What comes back with a topic that keeps its name: its views, the settings of its queues and groups, and the
+/// owners of all these.
 final class RelatedObjects {
 
     private RelatedObjects() {}

@@ -22,8 +22,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
-/// Copies the objects of a [TopicLayout] to the keys of a new topic id. A second run skips what the first has copied.
-/// The objects of the first piece keep their ids, so also another restore skips them. Belongs to one event loop.
+/// Copies the objects of a [TopicLayout] to the keys of a new topic id. A second run skips what the first has
+/// copied. The objects of the first piece keep their ids, so also another restore skips them. Belongs to one event
+/// loop.
 final class TopicCopy {
 
     /// Each takes a scratch file of its size.

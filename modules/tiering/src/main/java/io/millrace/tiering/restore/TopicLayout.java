@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Decides where the records of a [Lineage] go. The first topic keeps its partitions and offsets, and the records of
-/// later topics follow in the partitions of their keys. Belongs to one event loop.
+/// Decides where the records of a [Lineage] go. The first topic keeps its partitions and offsets, and the records
+/// of later topics follow in the partitions of their keys. Belongs to one event loop.
 ///
 /// The last chunk of each log tells how producers choose partitions, and where its last record is: consumers that
 /// have read everything need not commit the markers after that record.

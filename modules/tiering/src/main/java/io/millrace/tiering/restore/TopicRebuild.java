@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes one new topic of a [Lineage]. Belongs to the first event loop.
 ///
-/// If the name is free, the new topic is reserved first, and has no leaders during the copy. If a live topic has the
-/// name, that topic goes on serving its clients. It is locked only for the copy of its last records, and is then
-/// replaced.
+/// If the name is free, the new topic is reserved first, and has no leaders during the copy. If a live topic has
+/// the name, that topic goes on serving its clients. It is locked only for the copy of its last records, and is
+/// then replaced.
 ///
-/// Invariants: objects are planned only while a reservation or a lock stops deletions in the store. A live topic is
-/// deleted only when the copy has all its records, and a repetition of the restore would find them.
+/// Invariants: objects are planned only while a reservation or a lock stops deletions in the store. A live topic
+/// is deleted only when the copy has all its records, and a repetition of the restore would find them.
 final class TopicRebuild {
 
     private final StoreAccess access;

@@ -27,8 +27,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings a topic from the store into the running cluster, with a new id: checks the request, finds the [Lineage], runs
-/// the [TopicRebuild], and reports what is missing. Can be repeated at any node. Belongs to the first event loop.
+/// Brings a topic from the store into the running cluster, with a new id: checks the request, finds the [Lineage],
+/// runs the [TopicRebuild], and reports what is missing. Can be repeated at any node. Belongs to the first event
+/// loop.
 public final class TopicRestore {
 
     /// What the client may do with the topic of a name.

@@ -108,8 +108,8 @@ public sealed interface GroupCommand
     /// [GroupResponse.Left].
     record Leave(long token, String group, List<MemberRef> members) implements GroupCommand {}
 
-    /// The restore of a topic makes the members drop their positions. Answered like [Leave] if members are removed;
-    /// else by [GroupResponse.Done] when they have all dropped them, or by `REBALANCE_IN_PROGRESS`.
+    /// The restore of a topic makes the members drop their positions. Answered like [Leave] if members are
+    /// removed; else by [GroupResponse.Done] when they have all dropped them, or by `REBALANCE_IN_PROGRESS`.
     ///
     /// @param topic   the restored topic
     /// @param removed how many members an earlier step has removed

@@ -40,7 +40,8 @@ public sealed interface ShareGroupCommand extends GroupCommand {
     /// AlterShareGroupOffsets: the group gets state in these partitions. It is created if it does not exist. Answered
     /// by [GroupResponse.Done].
     ///
-    /// @param isRestore whether the partitions are being restored. Nobody can read them, so the group may have members
+    /// @param isRestore whether the partitions are being restored. Nobody can read them, so the group may have
+    ///                  members
     record AddShareState(long token, String group, PartitionSet partitions, boolean isRestore)
             implements ShareGroupCommand {
 
