@@ -31,7 +31,9 @@ final class Interventions {
             // fences a producer, or begins a redrive
             case InitProducerIdRequestData init ->
                 init.transactionalId() != null
-                        && (isAdmin(clientId) || init.transactionalId().endsWith(DeadLetterSettings.REDRIVE_SUFFIX));
+                        && (isAdmin(clientId)
+                                || clientId.equals("millrace-cli")
+                                || init.transactionalId().endsWith(DeadLetterSettings.REDRIVE_SUFFIX));
             default -> false;
         };
     }

@@ -47,7 +47,7 @@ final class ClusterFile {
         } catch (MarkedYamlEngineException e) {
             var context =
                     e.getContextMark().map(mark -> ", %s from line %d".formatted(e.getContext(), mark.getLine() + 1));
-            throw invalid(file, e.getProblemMark(), e.getProblem() + context.orElse(""));
+            throw invalid(file, e.getProblemMark(), e.getProblem() + context.orElse("") + noBreakSpaceIn(text));
         } catch (ReaderException e) {
             long line = text.codePoints()
                             .takeWhile(each -> each != e.getCodePoint())
@@ -59,6 +59,15 @@ final class ClusterFile {
         } catch (YamlEngineException e) {
             throw CommandException.usage(file + ": " + ErrorExplanation.messageOf(e));
         }
+    }
+
+    /// Text from a web page can have such a space, and the parser then fails at a later line.
+    private static String noBreakSpaceIn(String text) {
+        int index = text.indexOf('\u00a0');
+        return index < 0
+                ? ""
+                : "; line %d has a no-break space, which is no space in YAML"
+                        .formatted(text.substring(0, index + 1).lines().count());
     }
 
     static String text(InputStream in) throws IOException {

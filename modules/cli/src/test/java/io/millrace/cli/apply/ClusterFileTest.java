@@ -67,6 +67,8 @@ class ClusterFileTest {
                 "topics:/- name: a/queues:/- name: a | line 4: the name a is taken",
                 "topics:/- name: a/  config:/    retention.ms: | line 4: retention.ms has no value",
                 "views: []/topics: | line 2: topics is a list",
+                "owner:\u00a0a/topics: [] | line 2: mapping values are not allowed here; line 1 has a no-break space",
+                "owner: a,b | line 1: an owner has",
                 "topics:/- orders | line 2: fields are expected",
                 "topics:/\t- name: a | line 2: found character '\\t(TAB)'",
                 "topics:/- name: a\001b | line 2: YAML does not allow",
