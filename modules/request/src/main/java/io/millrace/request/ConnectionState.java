@@ -7,11 +7,13 @@ import io.millrace.request.login.SaslLogin;
 import io.millrace.request.quota.ClientQuotas;
 import io.millrace.rpc.PeerConnection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ public final class ConnectionState {
 
     private @Nullable Access access;
     private boolean isNode;
+    private final Set<TopicPartition> stalePositions = new HashSet<>();
     private final ConnectedClient client = new ConnectedClient();
 
     /// The state attached to `connection`; created at the first call.
@@ -138,6 +141,11 @@ public final class ConnectionState {
             addCleanup(lookupLimiter::close);
         }
         return lookupLimiter;
+    }
+
+    /// The partitions that the client has fetched at a position in a deleted topic.
+    public Set<TopicPartition> stalePositions() {
+        return stalePositions;
     }
 
     /// What is recorded about the client.

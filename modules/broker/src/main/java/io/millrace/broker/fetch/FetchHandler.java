@@ -84,7 +84,10 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         boolean hasSessions = context.version() >= FIRST_VERSION_WITH_SESSIONS;
         if (!hasSessions || request.sessionEpoch() == NO_SESSION_EPOCH) {
             if (hasSessions && request.sessionId() != 0) sessions.remove(request.sessionId());
-            return read(context, request, null, FetchSession.positionsOf(request), true);
+            var response = read(context, request, null, FetchSession.positionsOf(request), true);
+            return context.version() >= FIRST_VERSION_WITH_TOPIC_IDS
+                    ? response
+                    : response.map(fetched -> StalePositions.onFetched(context, fetched));
         }
         if (request.sessionEpoch() == NEW_SESSION_EPOCH) return startSession(context, request, sessions);
         return continueSession(context, request, sessions);

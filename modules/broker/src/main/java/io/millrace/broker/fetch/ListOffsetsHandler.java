@@ -101,6 +101,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     private Promise<ListOffsetsPartitionResponse> response(
             RequestContext context, String topic, PartitionRequest requested) {
         int index = requested.index();
+        StalePositions.correct(context, topic, requested.partition());
         var response = isTimeLookup(requested.partition().timestamp())
                 ? context.connectionState()
                         .lookupLimiter()

@@ -6,11 +6,17 @@ import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
+import io.millrace.metadata.image.Deletion;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
+import java.util.Optional;
 import java.util.function.LongFunction;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
@@ -42,7 +48,7 @@ public final class TxnOffsetCommitHandler
         var response = new TxnOffsetCommitResponseData();
         var entries = new OffsetCommitEntries(
                 context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        for (var topic : request.topics()) response.topics().add(addTopic(topic, entries));
+        for (var topic : request.topics()) response.topics().add(addTopic(context, topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
         if (request.groupId().isEmpty()) {
             entries.complete(new Refused(Errors.INVALID_GROUP_ID));
@@ -74,8 +80,8 @@ public final class TxnOffsetCommitHandler
     }
 
     private static TxnOffsetCommitResponseTopic addTopic(
-            TxnOffsetCommitRequestTopic topic, OffsetCommitEntries entries) {
-        var existing = entries.findTopic(topic.name(), topic.topicId());
+            RequestContext context, TxnOffsetCommitRequestTopic topic, OffsetCommitEntries entries) {
+        var existing = entries.findTopic(topic.name(), topic.topicId()).or(() -> successorOf(context, topic.topicId()));
         var response = new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
         for (var partition : topic.partitions()) {
             int index = partition.partitionIndex();
@@ -90,5 +96,14 @@ public final class TxnOffsetCommitHandler
                     partitionResponse::setErrorCode);
         }
         return response;
+    }
+
+    /// Kafka's producer repeats a commit with the id of a deleted topic for ever, and cannot even abort meanwhile. It
+    /// has looked that id up by name, so the name counts, as in earlier versions.
+    private static Optional<Topic> successorOf(RequestContext context, Uuid id) {
+        return UndoImage.lastDeletion(context.image(), id)
+                .map(Deletion::name)
+                .filter(name -> context.access().allowsForTopic(Operation.READ, name))
+                .flatMap(context.image()::topic);
     }
 }

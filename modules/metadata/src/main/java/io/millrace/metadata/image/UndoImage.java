@@ -25,6 +25,13 @@ public record UndoImage(List<TopicLock> locks, List<Deletion> deletions) {
         return lastDeletion(image, deletion -> deletion.name().equals(name));
     }
 
+    /// The recent deletion of a topic of this name in which running groups may still have positions.
+    public static Optional<Deletion> lastDeletionWithReaders(ClusterImage image, String name) {
+        return lastDeletion(image, name)
+                .filter(deletion ->
+                        deletion.isRecent(image) && !deletion.saved().readers().isEmpty());
+    }
+
     /// Empty while the topic exists.
     public static Optional<Deletion> lastDeletion(ClusterImage image, Uuid topic) {
         return lastDeletion(image, deletion -> deletion.topic().equals(topic));

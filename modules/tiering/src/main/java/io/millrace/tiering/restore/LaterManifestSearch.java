@@ -9,6 +9,7 @@ import io.millrace.model.Task;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.garbage.Notes;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Finds the manifest of a partition that reaches furthest, among those that an image does not name. Changes nothing.
 ///
@@ -44,14 +46,13 @@ final class LaterManifestSearch {
 
     /// The log of the image, with the uploads that have followed. Empty if there are none.
     ///
-    /// @param untilMs on the clock of the store; uploads with later records are left out
-    Task<Optional<RemoteLog>> findContinuation(long untilMs) {
+    /// @param isInTime whether an upload that ends with this object is wanted
+    Task<Optional<RemoteLog>> findContinuation(Predicate<RemoteObject> isInTime) {
         return notes.requireAdoption(stored.partition())
                 .then(adoption -> find(
                         known.startOffset(),
-                        (id, manifest) -> !adoption.excludes(id)
-                                && continues(manifest)
-                                && manifest.lastObject().times().lastAppendMs() < untilMs));
+                        (id, manifest) ->
+                                !adoption.excludes(id) && continues(manifest) && isInTime.test(manifest.lastObject())));
     }
 
     /// A manifest that has dropped the known end does not show its history.

@@ -16,6 +16,8 @@ import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.RecentHistory;
 import io.millrace.tiering.backup.StoredBackups;
+import io.millrace.tiering.format.Chunk;
+import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.read.StoredObjects;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -163,11 +165,21 @@ final class TopicSearch {
                 });
     }
 
+    /// The time of an object is late by up to a tick, and that of a backup early by as much. In between, the
+    /// timestamps of the records decide, if they are close to the requested time.
+    private boolean isInTime(RemoteObject object, Backup backup) {
+        var atMs = request.atMs();
+        if (atMs == null) return true;
+        long doubtMs = 2 * backup.intervalMs();
+        long lateMs = object.times().lastAppendMs() - untilMs(backup, atMs);
+        long newestMs =
+                object.chunks().stream().mapToLong(Chunk::maxTimestampMs).max().orElse(0);
+        return lateMs < 0 || (lateMs < doubtMs && newestMs < atMs && newestMs > atMs - doubtMs);
+    }
+
     /// The requested time on the clock of the store, or earlier. That clock may stand still, so the time is counted
     /// back from later backups, if there are any.
-    private long untilMs(Backup backup) {
-        var atMs = request.atMs();
-        if (atMs == null) return Long.MAX_VALUE;
+    private long untilMs(Backup backup, long atMs) {
         return allBackups.stream()
                 .filter(key -> key.clusterId().equals(backup.image().clusterId()) && key.wallMs() >= atMs)
                 .mapToLong(key -> key.clockMs() - (key.wallMs() - atMs))
@@ -182,7 +194,7 @@ final class TopicSearch {
             var later = request.isUnadopted()
                     ? new LaterManifestSearch(objects, access.image()).findUnadopted()
                     : new LaterManifestSearch(objects, source.backup().image())
-                            .findContinuation(untilMs(source.backup()));
+                            .findContinuation(object -> isInTime(object, source.backup()));
             return later.map(
                     log -> log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get())));
         });

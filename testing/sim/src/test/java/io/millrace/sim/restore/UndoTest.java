@@ -10,6 +10,7 @@ import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.client.SiteClient;
+import io.millrace.sim.client.SiteMember;
 import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.cluster.TestSites;
 import io.millrace.sim.store.SimBucket;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,6 +227,42 @@ class UndoTest {
 
         shop.sites.runFor(3_000);
         assertEquals(List.of("a", "b", "c"), shop.site.read("t", 0));
+    }
+
+    @Test
+    void aCopyFromJustBeforeAPurgeHasTheLastRecords() {
+        var shop = new Shop(1, 1);
+        shop.site.write("t", 0, "a");
+        shop.await(new StorageQuery.Flush(0));
+        shop.sites.runFor(3_000);
+        shop.site.write("t", 0, "b");
+        shop.sites.runFor(1_000);
+        long atMs = shop.site.client.kafka.wallMs();
+        shop.sites.ok(shop.site.admin.deleteRecords("t", 0, 2));
+
+        shop.await(new StorageQuery.RestoreTopic(0, "t", "copy", atMs, false));
+
+        assertEquals(List.of("a", "b"), shop.site.read("copy", 0));
+    }
+
+    @Test
+    void aRunningConsumerWithoutEpochsIsLedToTheFirstRecordOfTheNextTopic() {
+        var shop = new Shop(1, 1);
+        shop.site.join(SiteMember.Kind.CONSUMER, "g", "t");
+        shop.delete();
+        shop.create(1);
+        shop.site.write("t", 0, "a");
+        int leader = shop.site.partition("t", 0).leader();
+        var position = new FetchRequestData.FetchPartition().setFetchOffset(100);
+        var fetch = new FetchRequestData()
+                .setTopics(
+                        List.of(new FetchRequestData.FetchTopic().setTopic("t").setPartitions(List.of(position))));
+
+        shop.site.send(leader, fetch, 11);
+
+        assertEquals(List.of(0L, 1L), List.of(shop.site.endOffset("t", 0), shop.site.endOffset("t", 0)));
+        assertEquals(0, shop.site.committed("g", "t", 0));
+        assertEquals(-1, shop.site.committed("other", "t", 0));
     }
 
     static IntStream seeds() {
