@@ -33,8 +33,7 @@ final class MirrorGate {
     @Nullable
     Refused refusal(RecordBatch batch) {
         if (partition.writeMode() instanceof WriteMode.Mirrored(var mirror)) return mirrorRefusal(mirror);
-        if (replication.image().remoteLogs().undo().isLocked(partition.topicId()) && !continuesTransaction(batch))
-            return retry(partition.topic() + " is being saved for a deletion or a restore");
+        if (isLockedFor(batch)) return retry(partition.topic() + " is being saved for a deletion or a restore");
         var exports = replication.image().links().exports(partition.topicId());
         if (exports.isEmpty()) return null;
         return exports.stream()
@@ -52,6 +51,13 @@ final class MirrorGate {
             return retry("%s is moving to cluster %s".formatted(partition.topic(), export.cluster()));
         return forbidden(
                 "%s has moved to cluster %s: write to it there".formatted(partition.topic(), export.cluster()));
+    }
+
+    /// Until the lock is final, coordinators keep new transactions away.
+    private boolean isLockedFor(RecordBatch batch) {
+        var undo = replication.image().remoteLogs().undo();
+        if (!undo.isLocked(partition.topicId())) return false;
+        return undo.hasFinalLock(partition.topicId()) ? !continuesTransaction(batch) : !batch.isTransactional();
     }
 
     private boolean continuesTransaction(RecordBatch batch) {

@@ -81,7 +81,11 @@ public final class TxnOffsetCommitHandler
 
     private static TxnOffsetCommitResponseTopic addTopic(
             RequestContext context, TxnOffsetCommitRequestTopic topic, OffsetCommitEntries entries) {
-        var existing = entries.findTopic(topic.name(), topic.topicId()).or(() -> successorOf(context, topic.topicId()));
+        var image = context.image();
+        var existing = entries.findTopic(topic.name(), topic.topicId())
+                .or(() -> successorOf(context, topic.topicId()))
+                // the output of the transaction would stay, and its offsets would go with the topic
+                .filter(found -> !image.remoteLogs().undo().hasFinalLock(image.sourceId(found.id())));
         var response = new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
         for (var partition : topic.partitions()) {
             int index = partition.partitionIndex();
@@ -98,8 +102,8 @@ public final class TxnOffsetCommitHandler
         return response;
     }
 
-    /// Kafka's producer repeats a commit with the id of a deleted topic for ever, and cannot even abort meanwhile. It
-    /// has looked that id up by name, so the name counts, as in earlier versions.
+    /// Kafka's producer repeats a commit with the id of a deleted topic for ever, and cannot even abort meanwhile.
+    /// It has looked that id up by name, so the name counts, as in earlier versions.
     private static Optional<Topic> successorOf(RequestContext context, Uuid id) {
         return UndoImage.lastDeletion(context.image(), id)
                 .map(Deletion::name)

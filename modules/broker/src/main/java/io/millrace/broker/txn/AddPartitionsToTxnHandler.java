@@ -9,6 +9,7 @@ import io.millrace.coordinator.txn.TxnPartition;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnResponse.Done;
 import io.millrace.coordinator.txn.TxnResponse.Verified;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
@@ -89,7 +90,12 @@ public final class AddPartitionsToTxnHandler
             int version) {
         var unknown = codesIfAnyIsUnknown(context, partitions);
         if (!unknown.isEmpty()) return Promise.completed(unknown);
-        LongFunction<TxnCommand> command = token -> new AddPartitions(token, id, producer, partitions, version);
+        var image = context.image();
+        var locked = image.remoteLogs().undo().locks().stream()
+                .flatMap(lock -> image.topic(lock.topic()).stream())
+                .map(Topic::name)
+                .toList();
+        LongFunction<TxnCommand> command = token -> new AddPartitions(token, id, producer, partitions, version, locked);
         return transactions
                 .addPartitions(context.shard(), id, partitions, command)
                 .map(result -> errorCodes(result, partitions));

@@ -215,7 +215,7 @@ class ClientQuotasTest {
 
         var delete = new DeleteTopicsRequestData().setTopicNames(List.of("orders"));
         var deleted = TestRequests.encoded(
-                new DeleteTopicsHandler(quorum, barrier, new SafeDeletions(fixture.shards, null), true)
+                new DeleteTopicsHandler(quorum, barrier, new SafeDeletions(shards, null), true)
                         .handle(limited(5, usage), delete),
                 5);
         assertEquals(

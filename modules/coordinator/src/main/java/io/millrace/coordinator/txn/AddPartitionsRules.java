@@ -6,6 +6,7 @@ import io.millrace.coordinator.txn.TxnResponse.Done;
 import io.millrace.coordinator.txn.TxnResponse.Verified;
 import io.millrace.model.statemachine.Decision;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Decides AddPartitionsToTxn requests. A partition is added before its first transactional record is written, so
@@ -19,6 +20,10 @@ final class AddPartitionsRules {
         var code = current.checkProducer(add.producer());
         if (code != Errors.NONE) return TxnDecisions.refuse(current, add.token(), code);
         if (current.partitions().containsAll(add.partitions())) return TxnDecisions.reply(add.token(), new Done());
+        Predicate<TxnPartition> isLocked = partition -> add.lockedTopics().contains(partition.topic());
+        if (add.partitions().stream().anyMatch(isLocked)
+                && current.partitions().stream().noneMatch(isLocked))
+            return TxnDecisions.reply(add.token(), new TxnResponse.Refused(Errors.CONCURRENT_TRANSACTIONS));
         return TxnDecisions.changeTo(
                 current.withPartitions(add.partitions(), add.version(), nowMs), nowMs, add.token(), new Done());
     }

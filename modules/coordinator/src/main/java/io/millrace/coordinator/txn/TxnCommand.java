@@ -27,10 +27,22 @@ public sealed interface TxnCommand {
     /// AddPartitionsToTxn: adds partitions, and begins a transaction if none is open. Answered by
     /// [TxnResponse.Done].
     ///
-    /// @param version the producer's transaction version
+    /// @param version      the producer's transaction version
+    /// @param lockedTopics only a transaction that has one of them already may add their partitions
     record AddPartitions(
-            long token, String id, ProducerIdAndEpoch producer, SortedSet<TxnPartition> partitions, int version)
-            implements TxnCommand {}
+            long token,
+            String id,
+            ProducerIdAndEpoch producer,
+            SortedSet<TxnPartition> partitions,
+            int version,
+            List<String> lockedTopics)
+            implements TxnCommand {
+
+        public AddPartitions(
+                long token, String id, ProducerIdAndEpoch producer, SortedSet<TxnPartition> partitions, int version) {
+            this(token, id, producer, partitions, version, List.of());
+        }
+    }
 
     /// Checks which partitions belong to the open transaction. Answered by [TxnResponse.Verified].
     record VerifyPartitions(long token, String id, ProducerIdAndEpoch producer, SortedSet<TxnPartition> partitions)

@@ -10,7 +10,9 @@ import org.apache.kafka.common.Uuid;
 ///
 /// @param incarnation of the node
 /// @param token       tells the locks of one node apart
-public record TopicLock(Uuid topic, int node, Uuid incarnation, long token) {
+/// @param isFinal     if not, transactions that include the topic may still write to all its partitions, and
+///                    transactions may commit offsets in it
+public record TopicLock(Uuid topic, int node, Uuid incarnation, long token, boolean isFinal) {
 
     /// Whether the lock can last while its node has this registration.
     public boolean isValidFor(Node holder) {
@@ -22,9 +24,10 @@ public record TopicLock(Uuid topic, int node, Uuid incarnation, long token) {
         out.number(node);
         out.uuid(incarnation);
         out.number(token);
+        out.flag(isFinal);
     }
 
     public static TopicLock read(FieldReader in) {
-        return new TopicLock(in.uuid(), in.number(), in.uuid(), in.longNumber());
+        return new TopicLock(in.uuid(), in.number(), in.uuid(), in.longNumber(), in.flag());
     }
 }

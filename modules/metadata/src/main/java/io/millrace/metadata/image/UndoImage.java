@@ -20,6 +20,11 @@ public record UndoImage(List<TopicLock> locks, List<Deletion> deletions) {
         return !locks.isEmpty() && locks.stream().anyMatch(lock -> lock.topic().equals(topic));
     }
 
+    /// See [TopicLock#isFinal].
+    public boolean hasFinalLock(Uuid topic) {
+        return locks.stream().anyMatch(lock -> lock.isFinal() && lock.topic().equals(topic));
+    }
+
     /// The last deletion of a topic of this name that is gone.
     public static Optional<Deletion> lastDeletion(ClusterImage image, String name) {
         return lastDeletion(image, deletion -> deletion.name().equals(name));

@@ -256,7 +256,7 @@ class ControllerCommandCodecTest {
             new StoreCommand.SkipIds(1, 2, 3),
             new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.CompleteRecovery(7),
-            new UndoCommand.SetLocks(List.of(new TopicLock(ID, 1, ID, 2)), true),
+            new UndoCommand.SetLocks(List.of(new TopicLock(ID, 1, ID, 2, true)), true),
             new UndoCommand.RecordDeletions(List.of(new Deletion(
                     Deletion.Kind.TOPIC,
                     ID,
@@ -267,7 +267,7 @@ class ControllerCommandCodecTest {
                     new Deletion.Saved(3, 4, new TreeMap<>(), List.of("g"), "p")))),
             new UndoCommand.ReplaceTopic(
                     new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false),
-                    List.of(new TopicLock(ID, 1, ID, 2)),
+                    List.of(new TopicLock(ID, 1, ID, 2, true)),
                     List.of(new MetadataRecord.ViewDeleted(ID))),
             new TopicCommand.ReserveTopic(
                     new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false)),

@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ConfigResource;
@@ -10,6 +11,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
+import io.millrace.metadata.image.TopicLock;
 import io.millrace.model.PartitionId;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -88,5 +90,44 @@ class TopicRestoreRulesTest {
 
         recovered.execute(FILL);
         assertEquals(1, recovered.state("orders").leader());
+    }
+
+    @Test
+    void aTopicIsReplacedOnlyIfItsLockHasLasted() {
+        cluster.create("orders", 1, 2);
+        var live = cluster.image().topic("orders").orElseThrow().id();
+        var locks = List.of(new TopicLock(live, 3, cluster.incarnation(3), 7, true));
+        var replace = new UndoCommand.ReplaceTopic(
+                new TopicCommand.CreateTopics(
+                        List.of(new TopicCommand.NewTopic("orders", ID, 1, 1, List.of(), List.of())),
+                        new TopicCommand.CreationDefaults(1, -1),
+                        0,
+                        false),
+                locks,
+                List.of());
+        cluster.execute(new UndoCommand.SetLocks(locks, true));
+        cluster.fence(3);
+        cluster.activate(3);
+        assertInstanceOf(ControllerResponse.Refused.class, cluster.execute(replace));
+
+        cluster.execute(new UndoCommand.SetLocks(locks, true));
+        assertFalse(RestoredMetadataTest.restore(cluster.image(), false)
+                .image()
+                .remoteLogs()
+                .undo()
+                .isLocked(live));
+        cluster.execute(replace);
+        assertTrue(cluster.image().wasDeleted(live) && ReservedTopics.contains(cluster.image(), ID));
+    }
+
+    @Test
+    void theObjectsOfAnAbandonedCopyCanBeDeleted() {
+        cluster.execute(new UndoCommand.SetLocks(List.of(new TopicLock(ID, 3, cluster.incarnation(3), 7, true)), true));
+        assertTrue(ReservedTopics.isCopying(cluster.image()));
+
+        cluster.fence(3);
+
+        assertFalse(ReservedTopics.isCopying(cluster.image()));
+        assertTrue(cluster.image().wasDeleted(ID));
     }
 }

@@ -194,8 +194,8 @@ class MetadataRecordCodecTest {
                     new MetadataRecord.OwnerSet(OwnedObject.queue("q"), new Ownership("o", "f", List.of("s"))),
                     "2b010b" + "010171" + "01016f0166010173"),
             Map.entry(
-                    new MetadataRecord.TopicLockSet(new TopicLock(ID, 1, ID, 2), true),
-                    "2c01230102030405060708111213141516171802010203040506070811121314151617180401"),
+                    new MetadataRecord.TopicLockSet(new TopicLock(ID, 1, ID, 2, true), true),
+                    "2c0124010203040506070811121314151617180201020304050607081112131415161718040101"),
             Map.entry(
                     new MetadataRecord.DeletionRecorded(new Deletion(
                             Deletion.Kind.TOPIC,

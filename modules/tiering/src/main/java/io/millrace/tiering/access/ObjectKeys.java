@@ -113,4 +113,10 @@ public final class ObjectKeys {
     public static Stream<ObjectId> manifestsIn(Collection<String> keys) {
         return keys.stream().filter(Kind.MANIFEST::matches).flatMap(key -> idOf(key).stream());
     }
+
+    /// The folder of a topic, as operators name it.
+    public static String folder(Uuid topic) {
+        var prefix = prefix(topic);
+        return prefix.substring(0, prefix.length() - 1);
+    }
 }

@@ -143,6 +143,15 @@ public final class ClusterFlush {
         return askLeaders().map(_ -> reported);
     }
 
+    /// After [#survey]: whether a tiered partition has records that the store lacks.
+    boolean hasPending() {
+        return pending.keySet().stream().anyMatch(id -> isTiered(id.topicId()));
+    }
+
+    boolean isTiered(Uuid topic) {
+        return access.image().topic(topic).filter(this::isTiered).isPresent();
+    }
+
     private boolean includes(Topic topic) {
         return topics == null || topics.contains(topic.id());
     }

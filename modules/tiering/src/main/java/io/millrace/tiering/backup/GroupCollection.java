@@ -1,6 +1,7 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
@@ -82,10 +83,16 @@ final class GroupCollection {
         });
     }
 
-    /// The current offsets of these groups, as far as their coordinators respond.
-    static Promise<List<GroupOffsets>> refresh(ClusterClient cluster, List<GroupOffsets> known) {
+    /// The current offsets of these groups. Fails unless all their coordinators respond.
+    static Task<List<GroupOffsets>> refresh(ClusterClient cluster, List<GroupOffsets> known) {
         var collection = new GroupCollection(cluster, known);
-        return collection.fetchOffsets().result().map(_ -> List.copyOf(collection.groups.values()));
+        return collection
+                .fetchOffsets()
+                .require(
+                        _ -> collection.answered.size() == known.size(),
+                        Failure.Kind.UNAVAILABLE,
+                        "the coordinator of a group does not respond")
+                .map(_ -> List.copyOf(collection.groups.values()));
     }
 
     private Result result() {

@@ -85,6 +85,7 @@ public final class RunningGroups {
                 reader -> Task.repeat(() -> access.nowNs() - startNs >= limit.toNanos()
                         ? Task.of(false)
                         : refresh(List.of(reader.group()))
+                                .orElse(_ -> List.of(reader.group()))
                                 .then(groups -> hasFinished(reader.topic(), groups.getFirst(), logs)
                                         ? Task.of(false)
                                         : access.after(POLL_NS).asTask())));
@@ -103,7 +104,7 @@ public final class RunningGroups {
 
     /// See [GroupCollection#refresh].
     public Task<List<GroupOffsets>> refresh(List<GroupOffsets> groups) {
-        return GroupCollection.refresh(cluster, groups).asTask();
+        return GroupCollection.refresh(cluster, groups);
     }
 
     /// The deleted records that a consumer group is known to have gone past, by partition.

@@ -24,11 +24,11 @@ public final class TopicLocks {
     }
 
     /// Locks topics for the time of some work. The locks may end earlier; see [#isHeld].
-    public <T> Task<T> during(List<Uuid> topics, Function<List<TopicLock>, Task<T>> work) {
+    public <T> Task<T> during(List<Uuid> topics, boolean isFinal, Function<List<TopicLock>, Task<T>> work) {
         long token = access.randomNumber();
         var context = access.context();
         var locks = topics.stream()
-                .map(id -> new TopicLock(id, context.nodeId(), context.incarnation(), token))
+                .map(id -> new TopicLock(id, context.nodeId(), context.incarnation(), token, isFinal))
                 .toList();
         usedTokens.add(token);
         return access.submit(new UndoCommand.SetLocks(locks, true))

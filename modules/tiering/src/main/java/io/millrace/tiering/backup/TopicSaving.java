@@ -4,9 +4,13 @@ import io.millrace.metadata.controller.UndoCommand;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicLock;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.UndoImage;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
+import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.wire.FirstUse;
 import java.time.Duration;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -31,6 +36,8 @@ public final class TopicSaving {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicSaving.class);
     private static final Duration PROBE_TIME = Duration.ofSeconds(3);
+    private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration UPLOAD_TIME = Duration.ofSeconds(60);
     private static final Duration BACKUP_TIME = Duration.ofSeconds(15);
 
@@ -50,19 +57,27 @@ public final class TopicSaving {
     public <T> Task<T> beforeDeletion(List<Uuid> topics, Duration commitWait, Supplier<Promise<T>> deletion) {
         Function<SavedTopics, Task<T>> delete = saved -> record(Deletion.Kind.TOPIC, topics, saved)
                 .then(_ -> deletion.get().asTask());
-        return access.config().history().isZero()
-                ? delete.apply(SavedTopics.nothing("object.store.backup.retention.ms was not set"))
-                : locks.during(topics, held -> save(held, commitWait).then(delete));
+        if (access.config().history().isZero())
+            return delete.apply(SavedTopics.nothing("object.store.backup.retention.ms was not set"));
+        return whileSaved(topics, commitWait, (saved, _) -> delete.apply(saved));
     }
 
     /// The same for the purge of the delayed records of a topic.
-    public <T> Task<T> beforePurge(Uuid topic, Supplier<Promise<T>> purge) {
+    /// After a failure some records may be left, which a restore must not bring back a second time.
+    public Task<DelayedAnswer> beforePurge(Uuid topic, Supplier<Promise<DelayedAnswer>> purge) {
         if (access.config().history().isZero()) return purge.get().asTask();
-        return locks.during(
+        return whileSaved(
                 List.of(topic),
-                held -> save(held, Duration.ZERO)
-                        .then(saved -> record(Deletion.Kind.DELAYED_RECORDS, List.of(topic), saved))
-                        .then(_ -> purge.get().asTask()));
+                Duration.ZERO,
+                (saved, _) -> purge.get().then(answer -> {
+                    if (answer instanceof DelayedAnswer.Counted counted && counted.records() == 0)
+                        return Task.of(answer);
+                    var usable = answer instanceof DelayedAnswer.Failed
+                            ? SavedTopics.nothing("the purge has failed")
+                            : saved;
+                    return record(Deletion.Kind.DELAYED_RECORDS, List.of(topic), usable)
+                            .map(_ -> answer);
+                }));
     }
 
     private Task<?> record(Deletion.Kind kind, List<Uuid> topics, SavedTopics saved) {
@@ -86,28 +101,54 @@ public final class TopicSaving {
                 .orElse(Uuid.ZERO_UUID);
     }
 
-    /// Saves locked topics, as far as that is possible.
-    public Task<SavedTopics> save(List<TopicLock> held, Duration commitWait) {
-        var topics = held.stream().map(TopicLock::topic).toList();
+    /// Saves topics as far as that is possible, and keeps them locked during `work`, which gets the locks.
+    public <T> Task<T> whileSaved(
+            List<Uuid> topics, Duration commitWait, BiFunction<SavedTopics, List<TopicLock>, Task<T>> work) {
         var groups = backups.runningGroups();
         var probed = access.within(PROBE_TIME, backups.probe());
-        var surveyed = newFlush(topics).survey();
-        return groups.find(topics).then(readers -> {
-            var names = new HashMap<Uuid, List<String>>();
-            for (var reader : readers)
-                names.computeIfAbsent(access.image().sourceId(reader.topic().id()), _ -> new ArrayList<>())
-                        .add(reader.group().group());
-            var flushed = probed.then(_ -> surveyed)
-                    .then(logs -> groups.awaitCommits(readers, logs, commitWait))
-                    .then(_ -> flushLocked(topics))
-                    .recover(failure -> surveyed.map(logs -> new SavedTopics(null, logs, Map.of(), failure.message())));
-            return flushed.map(saved -> held.stream()
-                            .allMatch(
-                                    lock -> locks.isHeld(lock) || access.image().wasDeleted(lock.topic()))
-                    ? new SavedTopics(saved.backup(), saved.logs(), names, saved.problem())
-                    : new SavedTopics(
-                            saved.backup(), Map.of(), names, "the node that saved it lost the quorum meanwhile"));
-        });
+        return locks.during(
+                topics,
+                false,
+                _ -> groups.find(topics).then(readers -> {
+                    var tiered = readers.stream()
+                            .filter(reader -> newFlush(topics)
+                                    .isTiered(access.image()
+                                            .sourceId(reader.topic().id())))
+                            .toList();
+                    var settled = probed.then(_ -> awaitTransactions(topics, access.nowNs()))
+                            .then(logs -> groups.awaitCommits(tiered, logs, commitWait));
+                    return settled.handle(_ -> locks.during(
+                            topics, true, held -> save(held, probed, readers).then(saved -> work.apply(saved, held))));
+                }));
+    }
+
+    /// A partition is uploaded to its end only when it has no open transaction.
+    ///
+    /// @return the offsets of the partitions
+    private Task<Map<PartitionId, OffsetRange>> awaitTransactions(List<Uuid> topics, long startNs) {
+        var flush = newFlush(topics);
+        boolean mayWait = access.image().topic(TopicNameRules.TRANSACTION_STATE).isPresent()
+                && access.nowNs() - startNs < TRANSACTION_WAIT.toNanos();
+        // all coordinators get the lock meanwhile
+        return access.after(mayWait ? POLL_INTERVAL.toNanos() : 0)
+                .then(_ -> flush.survey())
+                .then(logs -> mayWait && flush.hasPending() ? awaitTransactions(topics, startNs) : Task.of(logs));
+    }
+
+    private Task<SavedTopics> save(List<TopicLock> held, Task<?> probed, List<RunningGroups.Reader> readers) {
+        var topics = held.stream().map(TopicLock::topic).toList();
+        var names = new HashMap<Uuid, List<String>>();
+        for (var reader : readers)
+            names.computeIfAbsent(access.image().sourceId(reader.topic().id()), _ -> new ArrayList<>())
+                    .add(reader.group().group());
+        var flushed = probed.then(_ -> flushLocked(topics))
+                .recover(failure -> newFlush(topics)
+                        .survey()
+                        .map(logs -> new SavedTopics(null, logs, Map.of(), failure.message())));
+        return flushed.map(saved -> held.stream()
+                        .allMatch(lock -> locks.isHeld(lock) || access.image().wasDeleted(lock.topic()))
+                ? new SavedTopics(saved.backup(), saved.logs(), names, saved.problem())
+                : new SavedTopics(saved.backup(), Map.of(), names, "the node that saved it lost the quorum meanwhile"));
     }
 
     /// Transactions that were open may add records and markers after the first flush has begun.
@@ -116,6 +157,8 @@ public final class TopicSaving {
             var backup = saved.backup();
             boolean hasGrown = backup != null
                     && saved.logs().entrySet().stream()
+                            .filter(log ->
+                                    newFlush(topics).isTiered(log.getKey().topicId()))
                             .anyMatch(log -> log.getValue().end()
                                     > backup.image()
                                             .remoteLogs()

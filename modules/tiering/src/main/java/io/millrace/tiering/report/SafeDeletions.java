@@ -7,6 +7,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
+import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.tiering.backup.TopicSaving;
@@ -53,7 +54,8 @@ public final class SafeDeletions {
     }
 
     /// The same for the delayed records of any topic.
-    public <T> Promise<T> purgeDelayed(Shard caller, String name, Supplier<Promise<T>> purge, T failure) {
+    public Promise<DelayedAnswer> purgeDelayed(
+            Shard caller, String name, Supplier<Promise<DelayedAnswer>> purge, DelayedAnswer failure) {
         return caller.image()
                 .topic(name)
                 .filter(topic -> covers(caller.image(), topic))

@@ -5,9 +5,12 @@ import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.Failure;
 import io.millrace.model.Task;
+import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.GroupOffsets;
 import io.millrace.tiering.backup.RunningGroups;
@@ -39,6 +42,7 @@ final class DeletedRecords {
     Task<TopicPart> addTo(TopicPart part) {
         var expiring = new LinkedHashMap<ConfigKey<?>, Long>();
         var extended = new ArrayList<RestoredLog>();
+        warnOfEarlierRestore(part.topic());
         return sourceAt(sinceMs, part.topic())
                 .then(earlier -> Task.forEachConcurrently(part.logs(), Reconciliation.LOGS_AT_A_TIME, log -> {
                             var before = log.remote();
@@ -77,6 +81,17 @@ final class DeletedRecords {
                                 "the store has no records that were deleted from %s since %s"
                                         .formatted(part.topic().name(), Instant.ofEpochMilli(sinceMs)))
                         .map(_ -> withRetention(part, earlier, expiring)));
+    }
+
+    /// A restored topic has objects of its own.
+    private void warnOfEarlierRestore(Topic topic) {
+        UndoImage.lastDeletion(access.image(), topic.name())
+                .filter(earlier -> earlier.saved().wallMs() >= sinceMs
+                        && !earlier.topic().equals(topic.id())
+                        && ReservedTopics.isRestored(topic.id()))
+                .ifPresent(earlier -> warnings.add(
+                        "the topic has been restored since then. For records that were deleted before that, restore %s with --deleted-since and --as"
+                                .formatted(ObjectKeys.folder(earlier.topic()))));
     }
 
     private void warnOfGap(RestoredLog log, long first, long end) {

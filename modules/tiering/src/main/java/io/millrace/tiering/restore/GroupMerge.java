@@ -65,7 +65,8 @@ final class GroupMerge {
             var entries = new ArrayList<GroupOffsets.Entry>();
             for (int index = 0; index < layout.size(); index++) {
                 var pieces = layout.get(index).stream()
-                        .dropWhile(piece -> !wasReading(reader, piece, topics, image))
+                        .dropWhile(piece ->
+                                !topics.contains(piece.part().topic().id()) && !hadMembers(reader, piece, image))
                         .toList();
                 var partition = new PartitionId(id.get(), index);
                 if (pieces.size() < layout.get(index).size())
@@ -82,23 +83,25 @@ final class GroupMerge {
                     entries.add(
                             reader.isShareGroup()
                                     ? new GroupOffsets.Entry(partition, shareState(pieces, known))
-                                    : position(reader, partition, pieces, known));
+                                    : position(reader, partition, pieces, known, image));
             }
             groups.add(new GroupOffsets(reader.group(), reader.isShareGroup(), entries));
         });
         return groups;
     }
 
-    private static boolean wasReading(Reader reader, Piece piece, List<Uuid> withOffsets, ClusterImage image) {
-        var id = piece.part().topic().id();
-        return withOffsets.contains(id)
-                || UndoImage.lastDeletion(image, id)
-                        .filter(deletion -> deletion.saved().readers().contains(reader.group()))
-                        .isPresent();
+    private static boolean hadMembers(Reader reader, Piece piece, ClusterImage image) {
+        return UndoImage.lastDeletion(image, piece.part().topic().id())
+                .filter(deletion -> deletion.saved().readers().contains(reader.group()))
+                .isPresent();
     }
 
     private GroupOffsets.Entry position(
-            Reader reader, PartitionId partition, List<Piece> pieces, Map<PartitionId, GroupOffsets.Entry> known) {
+            Reader reader,
+            PartitionId partition,
+            List<Piece> pieces,
+            Map<PartitionId, GroupOffsets.Entry> known,
+            ClusterImage image) {
         var metadata = "";
         long position = 0;
         boolean isBehind = false;
@@ -116,6 +119,9 @@ final class GroupMerge {
             position = piece.shift() + offset;
             isBehind = offset < piece.dataEnd() && piece.log().remote().hasRecords();
         }
+        if (isBehind && hadMembers(reader, pieces.getLast(), image))
+            warnings.add("group %s was running, and may repeat the records that it had not committed yet"
+                    .formatted(reader.group()));
         return new GroupOffsets.Entry(partition, position, metadata);
     }
 

@@ -23,4 +23,8 @@ record Lineage(List<TopicSource> stored, @Nullable Topic live) {
                 ? Objects.requireNonNull(live)
                 : stored.getFirst().topic();
     }
+
+    boolean hasDelays() {
+        return stored.stream().anyMatch(TopicSource::hasDelays);
+    }
 }

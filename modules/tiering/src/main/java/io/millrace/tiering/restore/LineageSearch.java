@@ -80,8 +80,8 @@ final class LineageSearch {
             if (!later.isEmpty()) warnOfEarlierTopic(later.getFirst());
             return Task.of(later);
         }
-        var folder = ObjectKeys.prefix(id);
-        var byId = new StorageQuery.RestoreTopic(0, folder.substring(0, folder.length() - 1), "", null, false);
+
+        var byId = new StorageQuery.RestoreTopic(0, ObjectKeys.folder(id), "", null, false);
         return new TopicSearch(access, byId, warnings::add).run().then(found -> {
             found.ifPresentOrElse(later::addFirst, () -> warnings.onMissingTopic(deletion));
             return chain(deletion.predecessor(), later);

@@ -58,10 +58,9 @@ final class RelatedObjects {
                 if (reads(group, source) && addGroup(image, group, groups, records))
                     warnOfDeadLetters(image, group.group(), access, warnings);
         }
-        addOwner(
-                sources.getFirst().backup().image(),
-                OwnedObject.topic(sources.getFirst().topic().name()),
-                records);
+        var topic = OwnedObject.topic(sources.getFirst().topic().name());
+        // the last owner counts
+        for (var source : sources) addOwner(source.backup().image(), topic, records);
         return records;
     }
 

@@ -169,7 +169,8 @@ final class TopicCopy {
                 () -> isWanted.getAsBoolean()
                         ? copy.run(object, key)
                         : Task.failed(
-                                Failure.Kind.REFUSED, "the new topic was deleted, or another restore continues it"));
+                                Failure.Kind.REFUSED,
+                                "the new topic was deleted, another restore continues it, or the copy is slower than the producers"));
     }
 
     private static RemoteObject.Times shifted(RemoteObject.Times times, long shiftMs) {

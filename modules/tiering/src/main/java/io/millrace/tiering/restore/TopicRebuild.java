@@ -3,7 +3,9 @@ package io.millrace.tiering.restore;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.TopicCommand;
 import io.millrace.metadata.controller.UndoCommand;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ReservedTopics;
@@ -23,6 +25,8 @@ import io.millrace.tiering.backup.TopicSaving;
 import io.millrace.tiering.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -40,6 +44,15 @@ import org.jspecify.annotations.Nullable;
 /// is deleted only when the copy has all its records, and a repetition of the restore would find them.
 final class TopicRebuild {
 
+    /// A live topic is locked when a copy of its new records has taken less than this time.
+    private static final long SHORT_PASS_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /// Then the topic is unlocked, well before producers give up.
+    private static final long MAX_LOCKED_NS = TimeUnit.SECONDS.toNanos(45);
+
+    private static final int MAX_PASSES = 10;
+    private static final int MAX_ATTEMPTS = 3;
+
     private final StoreAccess access;
     private final Backups backups;
     private final StorageQuery.RestoreTopic request;
@@ -53,6 +66,9 @@ final class TopicRebuild {
     private List<TopicPart> parts = List.of();
     private List<List<Piece>> layout = List.of();
     private List<RestoredLog> logs = List.of();
+
+    /// When the live topic was locked; null while it is not.
+    private @Nullable Long lockedNs;
 
     /// @param controller like [StoreAccess#submit]
     TopicRebuild(
@@ -71,6 +87,7 @@ final class TopicRebuild {
         this.copy = new TopicCopy(
                 context,
                 () -> isLatest.getAsBoolean()
+                        && (lockedNs == null || access.nowNs() - lockedNs < MAX_LOCKED_NS)
                         && (isReserved() || access.image().remoteLogs().undo().isLocked(target)),
                 warnings);
         var sinceMs = request.deletedSinceMs();
@@ -78,8 +95,22 @@ final class TopicRebuild {
     }
 
     Task<?> run(Lineage lineage) {
-        var built =
-                lineage.live() == null && deletedRecords == null ? reserveAndCopy(lineage) : copyAndReserve(lineage);
+        var interrupted = access.image()
+                .topic(request.newName())
+                .map(Topic::id)
+                .filter(id -> ReservedTopics.contains(access.image(), id)
+                        && ReservedTopics.continues(id, lineage.first().id())
+                        && !lineage.hasDelays());
+        boolean reservesFirst = lineage.live() == null && (deletedRecords == null || interrupted.isPresent());
+        if (!reservesFirst)
+            target = continuing(lineage, ReservedTopics.newId((int) access.randomNumber(), access.randomNumber()));
+        else
+            target = interrupted
+                    .filter(_ -> request.wantsLastState())
+                    .orElseGet(() ->
+                            continuing(lineage, lineage.stored().getFirst().newId(access, lineage.hasDelays())));
+
+        var built = reservesFirst ? reserveAndCopy(lineage) : copyAndReserve(lineage);
         return built.then(state -> {
             var purged = deletedRecords == null
                     ? Task.of(List.<TopicPart>of())
@@ -93,7 +124,7 @@ final class TopicRebuild {
 
     /// Groups wait for their offsets, so these come before the copy.
     private Task<RestoredState> reserveAndCopy(Lineage lineage) {
-        target = continuing(lineage, lineage.stored().getFirst().newId(access));
+
         return whileSaved(lineage, (_, locks) -> reserve(lineage.stored(), locks))
                 .then(state -> Task.collect(lineage.stored(), source -> source.plan(access))
                         .then(this::arrange)
@@ -104,32 +135,47 @@ final class TopicRebuild {
     }
 
     private Task<RestoredState> copyAndReserve(Lineage lineage) {
-        target = continuing(lineage, ReservedTopics.newId((int) access.randomNumber(), access.randomNumber()));
-        var live = lineage.live();
         Task<RestoredState> reserved = backups.saving()
                 .locks()
                 .during(
                         List.of(target),
+                        true,
                         hold -> Task.collect(lineage.stored(), source -> source.plan(access))
-                                .then(stored -> live == null
-                                        ? Task.of(stored)
-                                        : backups.saving()
-                                                .flush(List.of(live.id()))
-                                                .then(saved -> withLive(stored, live, saved)))
-                                .then(this::arrange)
-                                .then(_ -> copyObjects())
-                                .then(_ -> whileSaved(
-                                        lineage,
-                                        (saved, locks) -> (live != null && request.keepsName()
-                                                        ? copyRest(live, saved)
-                                                        : writeManifests())
-                                                .then(_ -> reserve(
-                                                        parts.stream()
-                                                                .map(TopicPart::source)
-                                                                .toList(),
-                                                        Stream.concat(hold.stream(), locks.stream())
-                                                                .toList())))));
+                                .then(stored -> catchUp(stored, lineage.live(), 1))
+                                .then(_ -> swap(lineage, hold.getFirst(), 1)));
         return reserved.then(state -> restoreGroups(state, lineage).map(_ -> state));
+    }
+
+    /// Copies all records, and then those that the live topic has got meanwhile.
+    private Task<?> catchUp(List<TopicPart> stored, @Nullable Topic live, int pass) {
+        if (live == null) return arrange(stored).then(_ -> copyObjects());
+        long startNs = access.nowNs();
+        return backups.saving()
+                .flush(List.of(live.id()))
+                .then(saved -> copyWithLive(stored, live, saved))
+                .then(_ -> request.keepsName() && pass < MAX_PASSES && access.nowNs() - startNs >= SHORT_PASS_NS
+                        ? catchUp(stored, live, pass + 1)
+                        : Task.done());
+    }
+
+    /// A trouble that passes must not cost the whole copy.
+    private Task<RestoredState> swap(Lineage lineage, TopicLock hold, int attempt) {
+        var live = request.keepsName() ? lineage.live() : null;
+        lockedNs = access.nowNs();
+        Task<RestoredState> swapped = whileSaved(lineage, (saved, locks) -> {
+            var copied = live == null ? writeManifests() : copyRest(live, saved);
+            var all = Stream.concat(Stream.of(hold), locks.stream()).toList();
+            return copied.then(
+                    _ -> reserve(parts.stream().map(TopicPart::source).toList(), all));
+        });
+        return swapped.andFinally(() -> lockedNs = null)
+                .recover(_ -> live != null
+                                && attempt < MAX_ATTEMPTS
+                                && backups.saving().locks().isHeld(hold)
+                        ? access.after(SHORT_PASS_NS / 2)
+                                .then(_ -> catchUp(parts.subList(0, parts.size() - 1), live, 1))
+                                .then(_ -> swap(lineage, hold, attempt + 1))
+                        : swapped);
     }
 
     /// Only a topic that has lost no records gives none of its offsets to other records.
@@ -137,7 +183,7 @@ final class TopicRebuild {
         var first = lineage.first().id();
         boolean isWhole = lineage.stored().isEmpty()
                 || UndoImage.lastDeletion(access.image(), first)
-                        .filter(deletion -> deletion.saved().problem().isEmpty())
+                        .filter(deletion -> lineage.stored().getFirst().reaches(deletion.saved()))
                         .isPresent();
         return isWhole && request.keepsName() && request.wantsLastState()
                 ? ReservedTopics.asContinuationOf(first, id)
@@ -152,50 +198,58 @@ final class TopicRebuild {
                 .toList();
         if (topics.isEmpty() || !restoresRelated()) return work.apply(SavedTopics.nothing(""), List.of());
 
-        var saving = backups.saving();
-        return saving.locks()
-                .during(
-                        topics,
-                        locks -> saving.save(locks, TopicSaving.COMMIT_WAIT).then(saved -> {
-                            var used = ofViews.stream()
-                                    .filter(topic -> !saved.isUnused(topic))
-                                    .map(Topic::id)
-                                    .toList();
-                            return work.apply(
-                                    saved,
-                                    locks.stream()
-                                            .filter(lock -> !used.contains(lock.topic()))
-                                            .toList());
-                        }));
+        return backups.saving().whileSaved(topics, TopicSaving.COMMIT_WAIT, (saved, locks) -> {
+            var used = ofViews.stream()
+                    .filter(topic -> !saved.isUnused(topic))
+                    .map(Topic::id)
+                    .toList();
+            return work.apply(
+                    saved,
+                    locks.stream().filter(lock -> !used.contains(lock.topic())).toList());
+        });
     }
 
-    private Task<List<TopicPart>> withLive(List<TopicPart> stored, Topic live, SavedTopics saved) {
+    private Task<?> copyWithLive(List<TopicPart> stored, Topic live, SavedTopics saved) {
         var backup = saved.backup();
         if (backup == null) return notSaved(saved.problem());
         var topic = backup.image().topic(live.id());
         if (topic.isEmpty()) return notSaved("it was deleted meanwhile");
         return new TopicSource(backup, topic.get(), null)
                 .plan(access)
-                .map(part -> Stream.concat(stored.stream(), Stream.of(part)).toList());
+                .map(part -> Stream.concat(stored.stream(), Stream.of(part)).toList())
+                .then(this::arrange)
+                .then(_ -> copyObjects());
     }
 
     private Task<?> copyRest(Topic live, SavedTopics saved) {
-        if (!saved.problem().isEmpty()) return notSaved(saved.problem());
+        // nothing else shows whether the backup has all delayed records
+        if (!saved.problem().isEmpty() && parts.getLast().source().hasDelays()) return notSaved(saved.problem());
         var stored = parts.subList(0, parts.size() - 1);
         var predecessor =
                 stored.isEmpty() ? Uuid.ZERO_UUID : stored.getLast().topic().id();
-        return withLive(stored, live, saved)
-                .then(this::arrange)
-                .then(_ -> copyObjects())
+        return copyWithLive(stored, live, saved)
                 .then(_ -> hasAllRecords(parts.getLast(), saved)
                         ? writeManifests()
-                        : notSaved("the store lacks some of its records; see `millrace storage status`"))
+                        : notSaved(
+                                saved.problem().isEmpty()
+                                        ? "the store lacks some of its records; see `millrace storage status`"
+                                        : saved.problem()))
                 .then(_ -> controller.apply(new UndoCommand.RecordDeletions(List.of(
                         saved.deletion(Deletion.Kind.TOPIC, parts.getLast().topic(), predecessor, access)))))
                 // consumers go on during the copy
                 .<List<GroupOffsets>>then(
                         _ -> backups.runningGroups().refresh(parts.getLast().readers()))
-                .onSuccess(groups -> parts.set(parts.size() - 1, parts.getLast().withGroups(groups)));
+                .onSuccess(groups -> parts.set(parts.size() - 1, parts.getLast().withGroups(groups)))
+                .then(_ ->
+                        isUnchanged(live, Objects.requireNonNull(saved.backup()).image())
+                                ? Task.done()
+                                : notSaved("its settings or views have just changed"));
+    }
+
+    private boolean isUnchanged(Topic live, ClusterImage saved) {
+        var resource = ConfigResource.topic(live.name());
+        return saved.config(resource).equals(access.image().config(resource))
+                && saved.viewsOf(live.id()).equals(access.image().viewsOf(live.id()));
     }
 
     private boolean hasAllRecords(TopicPart live, SavedTopics saved) {
@@ -215,13 +269,7 @@ final class TopicRebuild {
     private Task<?> arrange(List<TopicPart> planned) {
         parts = new ArrayList<>(planned);
         var first = parts.getFirst();
-        for (var part : parts)
-            if (part.source().hasDelays()
-                    && !(first.source().hasDelays()
-                            && part.logs().size() <= first.logs().size()))
-                return Task.failed(
-                        Failure.Kind.REFUSED,
-                        "the delayed records of the later topic do not fit into the earlier topic; restore that with --at and --as");
+
         var deleted = deletedRecords;
         Task<TopicPart> extended = deleted == null
                 ? Task.of(first)
@@ -230,6 +278,8 @@ final class TopicRebuild {
                                 ? deleted.checkGroups(part, backups.runningGroups())
                                 : Task.of(part));
         return extended.onSuccess(part -> parts.set(0, part))
+                .then(_ ->
+                        MergedSettings.of(parts.stream().map(TopicPart::source).toList(), warnings))
                 .<List<List<Piece>>>then(_ -> layouts.of(parts))
                 .onSuccess(pieces -> layout = pieces);
     }
@@ -246,7 +296,12 @@ final class TopicRebuild {
     }
 
     private Task<RestoredState> reserve(List<TopicSource> sources, List<TopicLock> locks) {
-        var creation = sources.getFirst().creation(request.newName(), target, access);
+        return MergedSettings.of(sources, warnings)
+                .then(merged -> reserve(merged.creation(request.newName(), target, access), sources, locks));
+    }
+
+    private Task<RestoredState> reserve(
+            TopicCommand.CreateTopics creation, List<TopicSource> sources, List<TopicLock> locks) {
         var replaced = Stream.concat(
                         locks.stream().map(TopicLock::topic),
                         access.image().topic(request.newName()).map(Topic::id).stream())

@@ -7,6 +7,7 @@ import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.TopicCommand;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
@@ -51,11 +52,18 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
     }
 
     /// An id with which a repetition of the restore continues this attempt.
-    Uuid newId(StoreAccess access) {
+    Uuid newId(StoreAccess access, boolean hasDelays) {
         // an earlier attempt may have stored delayed records by another plan; they are dropped with its topic
-        long attempt = hasDelays() ? access.randomNumber() : 0;
+        long attempt = hasDelays ? access.randomNumber() : 0;
         return ReservedTopics.newId(
                 Objects.hash(topic.id(), topic.partitions().size(), settings(access), attempt), access.randomNumber());
+    }
+
+    /// Whether the store has all records that the topic had at its deletion.
+    boolean reaches(Deletion.Saved saved) {
+        return partitions().stream()
+                .allMatch(id -> backup.image().remoteLogs().of(id).endOffset()
+                        >= saved.ends().getOrDefault(id.index(), Long.MAX_VALUE));
     }
 
     boolean hasDelays() {

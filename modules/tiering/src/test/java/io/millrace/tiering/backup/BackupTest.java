@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
@@ -72,6 +77,17 @@ class BackupTest {
     }
 
     @Test
+    void finishedJobsAndDeliveryCountsOfAQueueAreReadBack() throws IOException {
+        var retried = new StateBatch(new OffsetRange(0, 1), DeliveryState.AVAILABLE, 2);
+        var state = new ShareState(0, 0, 0, 3, List.of(retried), new Progress(OffsetSet.EMPTY.with(1, 4), 0));
+        var queue = new GroupOffsets("mails", true, List.of(new GroupOffsets.Entry(BackedUpCluster.ORDERS, state)));
+
+        var read = ((Decoded.Valid) decode(BackupCodec.encode(backup(queue).withRecent(RecentHistory.EMPTY)))).backup();
+
+        assertEquals(List.of(queue), read.groups());
+    }
+
+    @Test
     void eachChangedByteAndEachMissingEndIsDamage() throws IOException {
         var bytes = BackupCodec.encode(backup(group("billing", 4)));
         for (int i = 0; i < bytes.length; i++) {
@@ -84,7 +100,7 @@ class BackupTest {
 
     @Test
     void aNewerFormatOrFeatureLevelIsNotDamage() throws IOException {
-        var bytes = ByteBuffer.wrap(BackupCodec.encode(backup())).putInt(8, 4);
+        var bytes = ByteBuffer.wrap(BackupCodec.encode(backup())).putInt(8, 5);
         var crc = new CRC32C();
         crc.update(bytes.slice(8, bytes.limit() - 8));
         assertEquals(

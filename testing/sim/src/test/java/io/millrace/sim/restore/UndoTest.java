@@ -1,9 +1,11 @@
 package io.millrace.sim.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.model.Seeds;
 import io.millrace.model.Task;
@@ -263,6 +265,39 @@ class UndoTest {
         assertEquals(List.of(0L, 1L), List.of(shop.site.endOffset("t", 0), shop.site.endOffset("t", 0)));
         assertEquals(0, shop.site.committed("g", "t", 0));
         assertEquals(-1, shop.site.committed("other", "t", 0));
+    }
+
+    @Test
+    void aTransactionThatHasBegunEndsBeforeTheDeletionAndNoOtherBegins() {
+        var shop = new Shop(1, 2);
+        var early = shop.site.producer("early");
+        var late = shop.site.producer("late");
+        shop.site.write(early, "t", 0, "a");
+        shop.site.write("t", 0, "plain");
+        var deleted = shop.site.admin.deleteTopic("t");
+        shop.sites.runFor(500);
+
+        var refused = late.send(new SiteClient(shop.site.site, 1_000), "t", 1, "late");
+        shop.site.write(early, "t", 1, "b");
+        shop.site.endTransaction(early, true);
+        shop.sites.ok(deleted);
+        assertFalse(shop.sites.await(refused).isOk());
+
+        assertEquals("", shop.restore(null));
+        assertEquals(
+                List.of(List.of("a", "plain"), List.of("b")), List.of(shop.site.read("t", 0), shop.site.read("t", 1)));
+    }
+
+    @Test
+    void theSettingsOfALaterTopicHoldUnlessTheyDeleteRecords() {
+        var shop = new Shop(1, 1);
+        shop.delete();
+        shop.site.createTopic("t", 1, "retention.ms=86400000", "max.message.bytes=777");
+
+        assertHas("retention.ms=86400000 of the later topic is not kept", shop.restore(null));
+
+        var settings = shop.site.site.image().config(ConfigResource.topic("t"));
+        assertEquals("-1 777", settings.get("retention.ms") + " " + settings.get("max.message.bytes"));
     }
 
     static IntStream seeds() {
