@@ -8,7 +8,6 @@ import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
-import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import io.millrace.model.link.Difference;
@@ -37,7 +36,6 @@ final class ApplicationCheck {
 
     private final SourceCluster source;
     private final Link link;
-    private final ClusterImage image;
     private final Set<String> sourceTopics;
     private final Set<String> copied;
 
@@ -47,7 +45,6 @@ final class ApplicationCheck {
     ApplicationCheck(SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot, ClusterImage image) {
         this.source = source;
         this.link = link;
-        this.image = image;
         this.sourceTopics = snapshot.metadata().topics().keySet();
         this.copied = plan.names().keySet();
         for (var topic : snapshot.metadata().topics().values())
@@ -67,7 +64,7 @@ final class ApplicationCheck {
             checks.add(Promise.completed(
                     unmatched(Difference.Kind.TOPIC, link.spec().topics(), sourceTopics)));
             checks.add(Promise.completed(unmatched(Difference.Kind.GROUP, patterns, names)));
-            checks.add(Promise.completed(schemas()));
+
             var wanted = groups.stream()
                     .filter(group -> !patterns.included().isEmpty() && !patterns.excludes(group.name()))
                     .filter(group -> patterns.overlooks(group.name()) || !leftOut.isEmpty())
@@ -125,22 +122,11 @@ final class ApplicationCheck {
                 .toList();
     }
 
-    private List<Difference> schemas() {
-        var topic = TopicNameRules.SCHEMAS;
-        if (link.spec().copiesSchemas()
-                || !sourceTopics.contains(topic)
-                || image.topic(topic).isPresent()) return List.of();
-        return List.of(new Difference(
-                Difference.Kind.TOPIC,
-                topic,
-                "the schemas of the source are not copied, so records that refer to them cannot be decoded here",
-                "`millrace link alter %s --schemas`, unless the clients keep their registry".formatted(link.name())));
-    }
-
+    /// A pattern may wait for names to come. It can be mistyped only if some name is neither selected nor excluded.
     private List<Difference> unmatched(Difference.Kind kind, NamePatterns patterns, Set<String> names) {
+        if (names.stream().noneMatch(name -> !name.startsWith("_") && patterns.overlooks(name))) return List.of();
         var noun = kind.name().toLowerCase(Locale.ROOT);
         return patterns.unmatched(names).stream()
-                .filter(pattern -> !pattern.equals("*"))
                 .map(pattern -> new Difference(
                         kind,
                         "",

@@ -247,7 +247,7 @@ public final class TopicPlan {
         if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
             return new Trouble(name + " is not a valid name", exclusion);
         if (image.readableTopic(name).isEmpty()) return null;
-        return new Trouble("this cluster has another topic " + name, "delete that topic, or type " + exclusion);
+        return Trouble.nameTaken(name, "delete that topic, or type " + exclusion);
     }
 
     private void addView(String sourceName, CopiedSettings settings) {

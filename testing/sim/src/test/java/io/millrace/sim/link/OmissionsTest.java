@@ -157,4 +157,24 @@ class OmissionsTest {
                         "group connect-sink needs connect-offsets"),
                 check());
     }
+
+    @Test
+    void aClusterMayKeepItsOwnSchemas() {
+        source.createTopic("t", 1);
+        source.createTopic("_schemas", 1);
+        mirror.createTopic("_schemas", 1);
+        create(NamePatterns.ALL, NamePatterns.ALL);
+
+        sites.untilEquals(Lag.NONE, () -> link.status().lag());
+        assertContains("another topic _schemas", link.status().troubles().toString());
+        assertEquals(List.of(), link.status().uncopiedTopics());
+    }
+
+    @Test
+    void aPatternMayWaitForNamesToCome() {
+        source.createTopic("t", 1);
+        create(NamePatterns.of("t", "later-*"), NamePatterns.of("later-*"));
+
+        assertEquals(List.of(), check());
+    }
 }
