@@ -234,6 +234,16 @@ class AdministrationScenario {
     }
 
     @Test
+    void theRemovalOfAMistypedDenialKeepsTheRightDenial() {
+        List.of("acl deny typist read topic pay", "acl deny typist read topic pay,cards")
+                .forEach(broker::run);
+
+        assertEquals(
+                "removed: User:typist must not read topic pay,cards",
+                broker.run("acl remove typist read topic pay,cards"));
+    }
+
+    @Test
     void aForbiddenDeletionIsForbiddenInEveryStateOfTheGroup() {
         var reader = broker.createUser("reader");
         List.of("topic create news", "produce news a", "acl allow reader read topic news --group news")

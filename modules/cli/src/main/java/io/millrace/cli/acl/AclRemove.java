@@ -47,17 +47,21 @@ final class AclRemove extends AdminCommand {
     @Override
     public void validate() throws CommandException {
         if (arguments.right == null) return;
-        for (var permission : Permission.values()) named.addAll(new TypedAcls(arguments.acls(permission)).all());
+        for (var permission : Permission.values()) named.addAll(arguments.acls(permission));
     }
 
     @Override
     public int execute() throws Exception {
         var principal = Acls.principal(arguments.user);
-        var found = Acls.read(kafka()).stream()
+        var present = Acls.read(kafka());
+        var found = present.stream()
                 .filter(acl -> arguments.right == null ? acl.principal().equals(principal) : named.contains(acl))
                 .toList();
         if (found.isEmpty())
             throw CommandException.notFound("there is no such ACL", "see: millrace acl list --user " + arguments.user);
+        // somebody may have added the right denial by hand, and now removes the mistyped denial
+        for (var meant : new TypedAcls(found).all())
+            if (!found.contains(meant) && present.contains(meant)) note("warning: this stays: " + meant);
         if (arguments.right == null && !dryRun.isSet())
             confirmation.require(context(), "Remove all %d ACLs of %s?".formatted(found.size(), principal));
         if (!dryRun.run(this, Plan.of(new Acls.Delete(found, lastAdministrator.isConfirmed())))) return ExitCode.OK;
