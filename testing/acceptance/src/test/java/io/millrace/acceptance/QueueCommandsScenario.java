@@ -258,4 +258,13 @@ class QueueCommandsScenario {
                         .at("/offsets/0/deleted_unread")
                         .asInt());
     }
+
+    @Test
+    void aPurgeIsNoCauseOfTrouble() {
+        run(ExitCode.OK, "queue create Q");
+        run(ExitCode.OK, "produce Q a b");
+        run(ExitCode.OK, "queue purge Q --yes");
+
+        assertShows("lost 2 records", run(ExitCode.OK, "why Q").err());
+    }
 }

@@ -7,6 +7,7 @@ import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.TransactionList;
+import io.millrace.client.config.Setting;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
@@ -18,6 +19,7 @@ import io.millrace.client.queue.QueueStall;
 import io.millrace.client.read.CommittedRecords;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.metadata.activity.ConditionsCodec;
 import io.millrace.model.ConsumerLag;
@@ -310,7 +312,8 @@ public final class Inquiry {
     }
 
     private void findLosses(
-            String topic, Map<Integer, Progress> progress, Map<Integer, Long> starts, Map<Integer, Long> ends) {
+            String topic, Map<Integer, Progress> progress, Map<Integer, Long> starts, Map<Integer, Long> ends)
+            throws IOException, InterruptedException {
         long records = 0;
         boolean isRecent = false;
         for (var each : progress.entrySet()) {
@@ -322,13 +325,22 @@ public final class Inquiry {
         }
         if (records == 0) return;
         var summary = "The group has lost %s of %s, deleted unread.".formatted(Phrases.count(records, "record"), topic);
-        if (isRecent)
+        if (!isRecent) gaps.add(summary + " That was more than a day ago.");
+        else if (keepsAllRecords(topic)) gaps.add(summary + " No retention deletes further records.");
+        else
             losses.add(new Cause(
                     Cause.Kind.DELETED_UNREAD,
                     summary,
                     "Retention, a purge or delete-records came first. With backups, topic restore brings records back. This shows the retention:",
                     "millrace topic describe " + Phrases.argument(topic)));
-        else gaps.add(summary + " That was more than a day ago.");
+    }
+
+    /// Such a topic, like that of a queue, loses records only by a purge. That leaves nothing to mend.
+    private boolean keepsAllRecords(String topic) throws IOException, InterruptedException {
+        var limits = List.of(TopicSettings.RETENTION.name(), TopicSettings.RETENTION_BYTES.name());
+        var values =
+                Setting.values(Setting.ofTopics(kafka, List.of(topic), limits).getOrDefault(topic, List.of()));
+        return limits.stream().allMatch(limit -> "-1".equals(values.get(limit)));
     }
 
     private boolean hasOnlyMarkers(TopicProbe probe, int partition, long position, long end)
