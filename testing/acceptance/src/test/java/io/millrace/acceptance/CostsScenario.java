@@ -127,10 +127,34 @@ class CostsScenario {
         // the leader needs a moment to pass the offsets of the delayed record
         Await.until("three jobs", () -> costs("queue purge @.q --dry-run").contains("3 unfinished jobs"));
         assertCosts("queue delete @.q", "3 unfinished jobs", "1 delayed record", "2 of 2 dead letters");
-        assertCosts("queue purge @.q", "3 unfinished jobs", "1 delayed record");
+        assertCosts("queue purge @.q", "3 unfinished jobs", "all records (", "1 delayed record");
         assertCosts("topic delayed purge @.q", "1 delayed record");
         assertCosts("queue alter @.q --keep-dead 1d", "2 of 2 dead letters", "unlimited -> 1d");
         assertCosts("queue alter @.q --ttl 1d", "3 unfinished jobs in @.q will expire");
+    }
+
+    @Test
+    void aNewQueueCostsNothing() {
+        assertEquals("", costs("queue create @.q --dry-run"));
+    }
+
+    @Test
+    void theRecordsThatOnlyADeletedQueueHasKeptAreCounted() {
+        costs("queue create @.q --topic @");
+        costs("config set --topic @ retention.consumers=@.g,@.q");
+
+        assertCosts("queue delete @.q", "2 of 10 records will be deleted: consumed by @.g");
+    }
+
+    @Test
+    void aPurgeCountsAsManyJobsAsItDrops() {
+        costs("queue create @.q --partitions 1");
+        costs("produce @.q a b");
+        send(201, "POST", "topics/@.q/messages", "{'value': 1, 'headers': {'deliver-after': '1d'}}");
+        Await.until(
+                "two jobs", () -> api.get("queues/" + topic + ".q").get("ready").asInt() == 2);
+
+        assertCosts("queue purge @.q", ": 2 unfinished jobs");
     }
 
     @Test

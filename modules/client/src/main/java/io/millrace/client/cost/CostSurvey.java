@@ -40,10 +40,14 @@ public final class CostSurvey {
     private final List<Cost> costs = new ArrayList<>();
     private final Set<String> usedTopics = new TreeSet<>();
     private final Set<String> deletedTopics = new TreeSet<>();
+    private final Set<String> newQueues = new TreeSet<>();
     private final Set<String> purgedOfDelayed = new TreeSet<>();
     private final Map<Cutoff, List<String>> cutoffs = new LinkedHashMap<>();
     private final List<Effect.SettingsChanged> changes = new ArrayList<>();
     private final List<Effect.OffsetsMoved> moves = new ArrayList<>();
+
+    /// By topic.
+    private final Map<String, Set<String>> removedConsumers = new TreeMap<>();
 
     /// By group.
     private final Map<String, Predicate<TopicPartition>> deletedOffsets = new TreeMap<>();
@@ -69,6 +73,9 @@ public final class CostSurvey {
             case Effect.OffsetsMoved move -> moves.add(move);
             case Effect.OffsetsDeleted(var group, var partitions) ->
                 deletedOffsets.merge(group, partitions::contains, Predicate::or);
+            case Effect.QueueCreated(var group) -> newQueues.add(group);
+            case Effect.ConsumerRemoved(var topic, var queue) ->
+                removedConsumers.computeIfAbsent(topic, _ -> new TreeSet<>()).add(queue);
             case Effect.GroupDeleted(var group) ->
                 deletedOffsets.put(group, each -> !deletedTopics.contains(each.topic()));
             case Effect.Known(var cost) -> costs.add(cost);
@@ -83,22 +90,32 @@ public final class CostSurvey {
     private Costs count() throws InterruptedException {
         usedTopics.addAll(deletedTopics);
         usedTopics.addAll(purgedOfDelayed);
+        usedTopics.addAll(removedConsumers.keySet());
         usedTopics.addAll(changed(ConfigResource.Type.TOPIC));
         topics.describe(
                 usedTopics,
                 changes.stream()
                         .flatMap(change -> change.changes().keySet().stream())
                         .toList());
-        // the settings of a deleted queue are of no interest
+        // the settings of a new or deleted queue are of no interest
         changes.removeIf(change -> change.resource().type() == ConfigResource.Type.GROUP
-                && deletedOffsets.containsKey(change.resource().name()));
+                && (newQueues.contains(change.resource().name())
+                        || deletedOffsets.containsKey(change.resource().name())));
         new SettingCosts(kafka, topics, costs, this::addCutoff).addAll(changes);
+        removedConsumers.forEach(this::addRemovedConsumers);
         for (var topic : deletedTopics) if (!topics.isView(topic)) addCutoff(topic, Cutoff.Before.END);
         countRecords();
         countDelayedRecords();
         costs.addAll(
                 ActiveClients.of(kafka, usedTopics, changed(ConfigResource.Type.GROUP), new Costs(costs).hasLoss()));
         return new Costs(costs);
+    }
+
+    /// The records go that only these queues have kept.
+    private void addRemovedConsumers(String topic, Set<String> queues) {
+        var awaited = topics.rules(topic).list(TopicSettings.RETENTION_CONSUMERS);
+        awaited.removeAll(queues);
+        if (!awaited.isEmpty() && !deletedTopics.contains(topic)) addCutoff(topic, new Cutoff.Consumed(awaited));
     }
 
     private Set<String> changed(ConfigResource.Type type) {
@@ -120,7 +137,7 @@ public final class CostSurvey {
         // any of them may be a view of a topic that loses records
         topics.describe(groups.topicsOfAll(groups.byName().keySet()), List.of());
         groups.countJobs(kafka, topic -> measured.contains(topic) || measured.contains(topics.source(topic)));
-        var losses = new RecordLosses(topics, groups, costs);
+        var losses = new RecordLosses(topics, groups, deletedOffsets.keySet(), costs);
         for (var each : cutoffs.entrySet())
             losses.addCutoff(each.getKey(), each.getValue(), System.currentTimeMillis());
         for (var topic : deletedTopics) if (!deletedTopics.contains(topics.source(topic))) losses.addDeletedView(topic);

@@ -37,15 +37,18 @@ final class RecordLosses {
 
     private final SurveyedTopics topics;
     private final SurveyedGroups groups;
+    private final Set<String> leaving;
     private final List<Cost> costs;
 
     /// By the topic that has the records.
     private final Map<String, List<Reader>> readers = new HashMap<>();
 
-    /// @param costs gets the losses
-    RecordLosses(SurveyedTopics topics, SurveyedGroups groups, List<Cost> costs) {
+    /// @param leaving the groups whose offsets the plan deletes
+    /// @param costs   gets the losses
+    RecordLosses(SurveyedTopics topics, SurveyedGroups groups, Set<String> leaving, List<Cost> costs) {
         this.topics = topics;
         this.groups = groups;
+        this.leaving = leaving;
         this.costs = costs;
         for (var group : groups.byName().values())
             for (var topic : groups.topicsOf(group.group()))
@@ -108,7 +111,8 @@ final class RecordLosses {
     /// A topic that never had a record has no producer yet.
     private boolean isEndangered(String topic, Cutoff cutoff) {
         if (cutoff instanceof Cutoff.Consumed(var awaited))
-            return !readersOf(topic).stream().allMatch(reader -> isAwaited(reader, awaited));
+            return !readersOf(topic).stream()
+                    .allMatch(reader -> isAwaited(reader, awaited) || leaving.contains(reader.group.group()));
         return topics.rules(topic).isEndangeredBy(cutoff)
                 && topics.partitions(List.of(topic)).stream()
                         .anyMatch(each -> topics.bounds().endOffset(each) > 0);
@@ -122,6 +126,8 @@ final class RecordLosses {
         var qualifier = hasDelays ? "up to " : qualifier(topic, cutoff);
         var number = (lost.isComplete() ? all : lost)
                 .describe(qualifier + lost.known() + " of ", areDead ? "dead letter" : "record");
+        if (hasDelays && lost.isComplete() && lost.equals(all) && cutoff instanceof Cutoff.Before)
+            number = "all records (%s)".formatted(all.describe("", "offset"));
         costs.add(new Cost(
                 areDead ? Kind.DEAD_LETTERS : Kind.RECORDS,
                 "topic " + topic,
@@ -177,9 +183,10 @@ final class RecordLosses {
 
     /// @param measured the reader's topic, or the source of its view
     private Tally unread(Reader reader, String measured, Function<TopicPartition, @Nullable Long> end) {
+        var jobs = groups.jobs().getOrDefault(reader.group.group(), Map.of());
         return topics.sum(measured, each -> {
             var count = countBetween(each, reader.position(each), end.apply(each));
-            var unfinished = reader.group.unfinished().get(new TopicPartition(reader.topic, each.partition()));
+            var unfinished = jobs.get(new TopicPartition(reader.topic, each.partition()));
             return count == null || unfinished == null ? count : Long.valueOf(Math.min(count, unfinished));
         });
     }

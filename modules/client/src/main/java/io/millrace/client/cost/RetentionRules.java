@@ -97,7 +97,7 @@ record RetentionRules(Function<String, Optional<String>> values) {
         }
     }
 
-    private Set<String> list(ConfigKey<?> key) {
+    Set<String> list(ConfigKey<?> key) {
         return Stream.of(text(key).split(",", -1))
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())

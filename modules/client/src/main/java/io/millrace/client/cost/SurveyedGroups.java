@@ -15,6 +15,7 @@ import io.millrace.model.access.Operation;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// The offsets of the groups that a survey needs, as far as the user may see them.
 ///
 /// @param isComplete false if groups may be missing, since they are hidden or their coordinators do not respond
-record SurveyedGroups(SortedMap<String, GroupOffsets> byName, boolean isComplete) {
+/// @param jobs       the unfinished jobs of each queue, where [#countJobs] has found them
+record SurveyedGroups(
+        SortedMap<String, GroupOffsets> byName, boolean isComplete, Map<String, Map<TopicPartition, Long>> jobs) {
 
     /// Each takes several requests. The jobs of further queues are counted by their offsets.
     private static final int MAX_COUNTED_QUEUES = 20;
@@ -46,7 +49,8 @@ record SurveyedGroups(SortedMap<String, GroupOffsets> byName, boolean isComplete
         for (var answer : answers.orElse(List.of())) answer.ifPresent(found -> byName.put(found.group(), found));
         boolean isListed =
                 catalog.filter(found -> found.silentNodes().isEmpty()).isPresent();
-        return new SurveyedGroups(byName, isListed && byName.size() == wanted.size() && maySeeAll(kafka));
+        return new SurveyedGroups(
+                byName, isListed && byName.size() == wanted.size() && maySeeAll(kafka), new HashMap<>());
     }
 
     private static Optional<GroupOffsets> offsets(RequestSender kafka, String group, @Nullable String type)
@@ -69,13 +73,16 @@ record SurveyedGroups(SortedMap<String, GroupOffsets> byName, boolean isComplete
         var queues = byName.values().stream()
                 .filter(group ->
                         group.isShared() && topicsOf(group.group()).stream().anyMatch(isWantedTopic))
-                .limit(MAX_COUNTED_QUEUES)
                 .toList();
-        for (var queue : queues)
+        for (var queue : queues) {
+            var counts = queue.unfinished();
+            jobs.put(queue.group(), counts);
+            if (jobs.size() > MAX_COUNTED_QUEUES) continue;
             for (var each : ifAnswered(() -> queries.partitions(queue.group())).orElse(List.of())) {
-                var jobs = QueueCounts.unfinished(List.of(each));
-                if (jobs != null) queue.unfinished().put(new TopicPartition(each.topic(), each.partition()), jobs);
+                var count = QueueCounts.unfinished(List.of(each));
+                if (count != null) counts.put(new TopicPartition(each.topic(), each.partition()), count);
             }
+        }
     }
 
     /// The topics and views in which a group is known to have offsets.

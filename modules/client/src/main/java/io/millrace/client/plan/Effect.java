@@ -31,6 +31,12 @@ public sealed interface Effect {
     /// A group loses some of its offsets.
     record OffsetsDeleted(String group, Set<TopicPartition> partitions) implements Effect {}
 
+    /// A queue leaves `retention.consumers` of a topic.
+    record ConsumerRemoved(String topic, String queue) implements Effect {}
+
+    /// The group of a queue is created.
+    record QueueCreated(String group) implements Effect {}
+
     /// A group is deleted with all its offsets.
     record GroupDeleted(String group) implements Effect {}
 

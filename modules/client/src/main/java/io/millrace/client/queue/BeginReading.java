@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.SetOffsets;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.OffsetLookup;
@@ -33,6 +34,11 @@ record BeginReading(String queue, String topic) implements Step {
     }
 
     /// The nodes take a moment to learn of a new topic, and another creation of the queue may be at this step too.
+    @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.QueueCreated(queue));
+    }
+
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + kafka.timeout().toNanos();

@@ -3,6 +3,7 @@ package io.millrace.client.queue;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.config.TopicSettings;
@@ -33,6 +34,11 @@ record ChangeConsumers(String topic, String queue, boolean isAdded) implements S
     public void validate(RequestSender kafka) throws IOException, InterruptedException {
         // an earlier step may create the topic
         if (QueueTopic.find(kafka, topic).exists()) send(kafka, true);
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return isAdded ? List.of() : List.of(new Effect.ConsumerRemoved(topic, queue));
     }
 
     @Override
