@@ -147,14 +147,12 @@ class CostsScenario {
     }
 
     @Test
-    void aPurgeCountsAsManyJobsAsItDrops() {
-        costs("queue create @.q --partitions 1");
-        costs("produce @.q a b");
-        send(201, "POST", "topics/@.q/messages", "{'value': 1, 'headers': {'deliver-after': '1d'}}");
-        Await.until(
-                "two jobs", () -> api.get("queues/" + topic + ".q").get("ready").asInt() == 2);
+    void offsetsWithoutARecordAreNoJobs() {
+        costs("topic view create @.v --from @ --where a=1");
+        costs("queue create @.q --topic @.v");
+        send(201, "POST", "topics/@/messages", "{'value': 1, 'headers': {'a': '1'}} {'value': 2} {'value': 3}");
 
-        assertCosts("queue purge @.q", ": 2 unfinished jobs");
+        assertCosts("topic delete @", " 1 unfinished job in @.v");
     }
 
     @Test
