@@ -2,7 +2,7 @@
 
 import {h, replace} from './dom.js';
 import {get, send} from './api.js';
-import {field, openDialog} from './dialog.js';
+import {field, openDialog, select} from './dialog.js';
 import {bytes, count, plural, time} from './format.js';
 import {problemText} from './problem.js';
 
@@ -56,10 +56,10 @@ async function restore(place, signal) {
     action: 'Restore',
     content: [
       field('Topic', h('input', {name: 'topic', required: true, maxlength: 249, autocomplete: 'off', autofocus: true})),
-      field('Bring back', h('select', {name: 'kind'},
-        h('option', {value: ''}, 'the topic, as in the backup'),
-        h('option', {value: 'merge'}, 'the topic, before the messages of its replacement'),
-        h('option', {value: 'deleted'}, 'the messages that were deleted since the backup'))),
+      field('Bring back', select('kind', [
+        ['', 'the topic, as in the backup'],
+        ['merge', 'the topic, before the messages of its replacement'],
+        ['deleted', 'the messages that were deleted since the backup']])),
       field('Backup', h('select', {name: 'at'}, h('option', {value: ''}, 'the newest that has the topic'), backups.reverse().map(option))),
       field('New name', h('input', {name: 'as', maxlength: 249, autocomplete: 'off'}), 'For a copy'),
       status,

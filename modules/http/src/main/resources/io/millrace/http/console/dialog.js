@@ -19,3 +19,6 @@ export function download(name, type, text) {
   h('a', {href: url, download: name.replace(/[^A-Za-z0-9._-]+/g, '_')}).click();
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }
+
+/// `options` are pairs of value and text.
+export const select = (name, options) => h('select', {name}, options.map(([value, text]) => h('option', {value}, text)));

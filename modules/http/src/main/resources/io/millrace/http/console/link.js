@@ -4,7 +4,7 @@ import {h, every, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {command} from './command.js';
-import {field, openDialog} from './dialog.js';
+import {field, openDialog, select} from './dialog.js';
 import {count, plural, time} from './format.js';
 import {problemText} from './problem.js';
 import {STATE_COLUMNS, badge, button, differenceList, isDetached, lagInMessages, lagInTime, patterns} from './link-parts.js';
@@ -127,7 +127,7 @@ function repair(page) {
     title: 'Repair stopped partitions',
     action: 'Repair',
     dangerous: true,
-    content: [topicsField(), field('How', h('select', {name: 'repair'}, Object.entries(choices).map(([value, text]) => h('option', {value}, text))))],
+    content: [topicsField(), field('How', select('repair', Object.entries(choices)))],
     submit: values => page.post('resume', {topics: patterns(values.topics), repair: values.repair}),
   });
 }

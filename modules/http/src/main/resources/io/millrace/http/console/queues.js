@@ -4,7 +4,7 @@ import {h, every, replace} from './dom.js';
 import {get, send} from './api.js';
 import {PAGE_ROWS, Table} from './table.js';
 import {count, duration} from './format.js';
-import {openDialog, field} from './dialog.js';
+import {openDialog, field, select} from './dialog.js';
 import {note} from './note.js';
 
 /// The states of messages, by their fields.
@@ -71,7 +71,6 @@ export function stallList(stalls) {
 
 function createQueue() {
   const number = (name, attributes) => h('input', {name, type: 'number', ...attributes});
-  const select = (name, options) => h('select', {name}, options.map(([value, text]) => h('option', {value}, text)));
   openDialog({
     title: 'Create a queue',
     action: 'Create',

@@ -4,7 +4,7 @@ import {h, every} from './dom.js';
 import {get, send} from './api.js';
 import {Table} from './table.js';
 import {bytes, count} from './format.js';
-import {openDialog, field} from './dialog.js';
+import {openDialog, field, select} from './dialog.js';
 import {note} from './note.js';
 import {topicRates} from './metrics.js';
 
@@ -90,11 +90,11 @@ function createTopic() {
       field('Name', h('input', {name: 'name', required: true, maxlength: 249, autocomplete: 'off', autofocus: true}), 'Letters, digits, dots, - and _'),
       field('Partitions', h('input', {name: 'partitions', type: 'number', min: 1, placeholder: 'default'})),
       field('Replicas of each partition', h('input', {name: 'replicas', type: 'number', min: 1, placeholder: 'default'})),
-      field('Keep messages for', h('select', {name: 'retention'},
-        h('option', {value: ''}, 'the default time'), h('option', {value: '3600000'}, 'an hour'), h('option', {value: '86400000'}, 'a day'),
-        h('option', {value: '604800000'}, 'a week'), h('option', {value: '2592000000'}, '30 days'), h('option', {value: '-1'}, 'ever'))),
-      field('Cleanup', h('select', {name: 'cleanup'},
-        h('option', {value: ''}, 'delete old messages'), h('option', {value: 'compact'}, 'keep the last message of each key'))),
+      field('Keep messages for', select('retention', [
+        ['', 'the default time'], ['3600000', 'an hour'], ['86400000', 'a day'],
+        ['604800000', 'a week'], ['2592000000', '30 days'], ['-1', 'ever']])),
+      field('Cleanup', select('cleanup', [
+        ['', 'delete old messages'], ['compact', 'keep the last message of each key']])),
     ],
     submit: async values => {
       const config = {};

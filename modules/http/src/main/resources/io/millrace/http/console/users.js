@@ -3,7 +3,7 @@
 import {h, every, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
-import {field, openDialog} from './dialog.js';
+import {field, openDialog, select} from './dialog.js';
 import {note} from './note.js';
 
 const OPERATIONS = {
@@ -113,7 +113,7 @@ function addRight(onChanged) {
     action: 'Add',
     content: [
       field('Who', h('input', {name: 'principal', required: true, autofocus: true, autocomplete: 'off', placeholder: 'billing'}), 'The name of a user; Group:NAME for a group of the identity provider; * for everybody'),
-      field('Permission', h('select', {name: 'permission'}, h('option', {value: 'allow'}, 'may'), h('option', {value: 'deny'}, 'may not'))),
+      field('Permission', select('permission', [['allow', 'may'], ['deny', 'may not']])),
       field('Kind', type), field('Name', resource), field('Operation', operation),
     ],
     submit: async values => {
