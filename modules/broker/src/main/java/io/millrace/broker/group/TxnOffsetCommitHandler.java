@@ -7,7 +7,9 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.metadata.image.Deletion;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicView;
 import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
@@ -107,7 +109,11 @@ public final class TxnOffsetCommitHandler
     private static Optional<Topic> successorOf(RequestContext context, Uuid id) {
         return UndoImage.lastDeletion(context.image(), id)
                 .map(Deletion::name)
+                .or(() -> context.image().views().stream()
+                        .filter(view -> ReservedTopics.continues(view.id(), id))
+                        .map(TopicView::name)
+                        .findFirst())
                 .filter(name -> context.access().allowsForTopic(Operation.READ, name))
-                .flatMap(context.image()::topic);
+                .flatMap(context.image()::readableTopic);
     }
 }

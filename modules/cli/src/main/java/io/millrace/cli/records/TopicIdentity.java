@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.topic.PartitionLeaders;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -26,11 +27,11 @@ final class TopicIdentity {
         this.id = ask();
     }
 
-    /// Whether the topic is known to have another id than at the last call.
+    /// Whether the topic is known to have been replaced since the last call.
     boolean hasChanged() {
         var current = ask();
         if (current.equals(Uuid.ZERO_UUID)) return false;
-        boolean hasChanged = !id.equals(Uuid.ZERO_UUID) && !id.equals(current);
+        boolean hasChanged = !id.equals(Uuid.ZERO_UUID) && !PartitionLeaders.keepsOffsets(id, current);
         id = current;
         return hasChanged;
     }

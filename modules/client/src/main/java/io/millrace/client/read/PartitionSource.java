@@ -43,7 +43,10 @@ public final class PartitionSource implements MessageSource {
         long electionEndNs = startNs + MAX_ELECTION.toNanos();
         while (true) {
             var messages = reader.read(kafka, max);
-            if (PartitionLeaders.isReplaced(kafka, topic, topicId))
+            if (kafka.image()
+                    .readableTopic(topic)
+                    .filter(found -> !PartitionLeaders.keepsOffsets(topicId, found.id()))
+                    .isPresent())
                 throw ClientException.refused(
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
                         Optional.of("it was deleted and created again, so its offsets have another meaning"),

@@ -6,6 +6,7 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
@@ -58,6 +59,11 @@ public final class PartitionLeaders {
         return image.isPresent()
                 ? image.get().readableTopic(topic).isPresent()
                 : !TopicMetadata.require(kafka, topic).partitions().isEmpty();
+    }
+
+    /// Whether positions in the topic `earlier` are valid in `current`, as after the restore of deleted records.
+    public static boolean keepsOffsets(Uuid earlier, Uuid current) {
+        return ReservedTopics.continues(current, earlier);
     }
 
     /// Whether the name belongs to a topic with another id now.

@@ -51,8 +51,7 @@ final class RelatedObjects {
                         .filter(other -> !replaced.contains(now.sourceId(other.id())))
                         .isPresent())
                     warnings.add("the view %s is not restored, because its name is in use".formatted(view.name()));
-                else if (views.add(view.name()))
-                    addView(image, view, new Uuid(access.randomNumber(), access.randomNumber()), target, records);
+                else if (views.add(view.name())) addView(image, view, newId(view, target, access), target, records);
             }
             for (var group : source.backup().groups())
                 if (reads(group, source) && addGroup(image, group, groups, records))
@@ -85,6 +84,11 @@ final class RelatedObjects {
                         .image()
                         .sourceId(entry.partition().topicId())
                         .equals(source.topic().id()));
+    }
+
+    private static Uuid newId(TopicView view, Uuid target, StoreAccess access) {
+        var id = ReservedTopics.newId((int) access.randomNumber(), access.randomNumber());
+        return ReservedTopics.continues(target, view.source()) ? ReservedTopics.asContinuationOf(view.id(), id) : id;
     }
 
     private static void addView(
