@@ -88,6 +88,11 @@ public final class ObjectStoreSettings {
             .doc(
                     "How far back a restore can go: deleted records and topics stay in the store for this much longer. A day"
                             + " (86400000) is recommended. It must be the same on all nodes.");
+    public static final ConfigKey<Boolean> KEEP_PARTITIONS = ConfigKey.ofBoolean(
+                    "auto.create.topics.keep.partitions", false)
+            .doc(
+                    "With an object store: a topic that a client creates by using it, within an hour after its deletion, gets"
+                            + " as many partitions as it had instead of num.partitions. Recommended.");
     public static final ConfigKey<Long> UPLOAD_RATE = rate("remote.log.manager.copy.max.bytes.per.second")
             .doc("The maximum number of bytes per second that a node uploads to the store.");
 
@@ -109,6 +114,7 @@ public final class ObjectStoreSettings {
             CACHE_BYTES,
             DELETE_DELAY,
             BACKUP_RETENTION,
+            KEEP_PARTITIONS,
             UPLOAD_RATE,
             DOWNLOAD_RATE);
 

@@ -158,6 +158,7 @@ class KafkaDefinitionsTest {
                         "object.store.cache.bytes",
                         "object.store.delete.delay.ms",
                         "object.store.backup.retention.ms",
+                        "auto.create.topics.keep.partitions",
                         "object.store.endpoint",
                         "object.store.max.loss.ms",
                         "object.store.path.style",

@@ -2,6 +2,7 @@ package io.millrace.request;
 
 import io.millrace.config.CoordinatorSettings;
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
@@ -11,6 +12,7 @@ import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Promise;
@@ -120,10 +122,25 @@ public final class AutoTopicCreator {
             } else {
                 countNewTopic(context);
                 var id = FirstUse.mark(newTopicId());
-                newTopics.add(new NewTopic(name, id, -1, -1, List.of(), settingsOf(context.image(), name)));
+                newTopics.add(new NewTopic(
+                        name,
+                        id,
+                        partitionsOf(context.image(), name),
+                        -1,
+                        List.of(),
+                        settingsOf(context.image(), name)));
             }
         }
         return newTopics.isEmpty() ? Promise.completed(refused) : createAll(context.shard(), newTopics, refused);
+    }
+
+    /// Running clients go on using the partitions of a topic that was deleted by mistake. -1 for the default.
+    private int partitionsOf(ClusterImage image, String topic) {
+        if (!configs.serverValues(image).get(ObjectStoreSettings.KEEP_PARTITIONS)) return -1;
+        return UndoImage.lastDeletion(image, topic)
+                .filter(deletion -> deletion.isRecent(image))
+                .map(deletion -> deletion.saved().partitions())
+                .orElse(-1);
     }
 
     /// A client may ask for a dead-letter topic before its group has a dead letter. The topic is the client's

@@ -36,7 +36,7 @@ class MistakesScenario {
 
     private static final String SHOP = """
             owner: shop
-            topics: [{name: orders, partitions: 2, config: {retention.ms: %d}}, {name: counts}]
+            topics: [{name: orders, partitions: 2, config: {retention.ms: %d}}, {name: counts, partitions: 2}]
             views: [{name: orders.plain, from: orders, where: NOT region = 'EU'}]
             queues: [{name: packers, topic: orders}, {name: mails, retries: 7, partitions: 1}]
             """;
@@ -56,7 +56,7 @@ class MistakesScenario {
                 Map.of(
                         "object.store.url", "file://" + store,
                         "object.store.backup.retention.ms", "86400000",
-                        "num.partitions", "2",
+                        "auto.create.topics.keep.partitions", "true",
                         "cluster.session.timeout.ms", "60000"));
     }
 

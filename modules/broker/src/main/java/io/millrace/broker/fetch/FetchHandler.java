@@ -84,10 +84,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         boolean hasSessions = context.version() >= FIRST_VERSION_WITH_SESSIONS;
         if (!hasSessions || request.sessionEpoch() == NO_SESSION_EPOCH) {
             if (hasSessions && request.sessionId() != 0) sessions.remove(request.sessionId());
-            var response = read(context, request, null, FetchSession.positionsOf(request), true);
-            return context.version() >= FIRST_VERSION_WITH_TOPIC_IDS
-                    ? response
-                    : response.map(fetched -> StalePositions.onFetched(context, fetched));
+            return read(context, request, null, FetchSession.positionsOf(request), true);
         }
         if (request.sessionEpoch() == NEW_SESSION_EPOCH) return startSession(context, request, sessions);
         return continueSession(context, request, sessions);
@@ -139,7 +136,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         var fetch = new WaitingFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * positions.size());
         return fetch.start(mayWait ? request.maxWaitMs() : 0)
-                .map(outcomes -> FetchResponseBuilder.of(context, session, rights.apply(outcomes), isFull));
+                .map(outcomes -> StalePositions.onFetched(
+                        context, FetchResponseBuilder.of(context, session, rights.apply(outcomes), isFull)));
     }
 
     private static Promise<FetchResponseData> errorResponse(RequestContext context, Errors code) {

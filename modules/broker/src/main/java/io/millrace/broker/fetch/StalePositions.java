@@ -1,7 +1,5 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.UndoImage;
 import io.millrace.request.RequestContext;
 import org.apache.kafka.common.TopicPartition;
@@ -10,9 +8,9 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/// Leads a consumer without leader epochs from its position in a deleted topic to the first record of the next
-/// topic of that name. After `OFFSET_OUT_OF_RANGE`, librdkafka before 2.1 asks for the end on the same connection,
-/// and would skip all earlier records.
+/// Leads a consumer from a position without a leader epoch in a deleted topic to the first record of the next
+/// topic of that name. After `OFFSET_OUT_OF_RANGE` it asks for the end on the same connection, and would skip all
+/// earlier records.
 final class StalePositions {
 
     private StalePositions() {}
@@ -21,19 +19,15 @@ final class StalePositions {
     static FetchResponseData onFetched(RequestContext context, FetchResponseData response) {
         for (var topic : response.responses())
             for (var partition : topic.partitions())
-                if (partition.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()
-                        && followsDeletedTopic(context.image(), topic.topic()))
-                    context.connectionState()
-                            .stalePositions()
-                            .add(new TopicPartition(topic.topic(), partition.partitionIndex()));
+                if (partition.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code())
+                    context.image()
+                            .topic(topic.topicId())
+                            .or(() -> context.image().topic(topic.topic()))
+                            .flatMap(found -> UndoImage.predecessorWithReaders(context.image(), found))
+                            .ifPresent(deletion -> context.connectionState()
+                                    .stalePositions()
+                                    .add(new TopicPartition(deletion.name(), partition.partitionIndex())));
         return response;
-    }
-
-    private static boolean followsDeletedTopic(ClusterImage image, String name) {
-        return image.topic(name)
-                .filter(topic -> !ReservedTopics.isRestored(topic.id()))
-                .flatMap(_ -> UndoImage.lastDeletionWithReaders(image, name))
-                .isPresent();
     }
 
     /// Changes the first request for the end after such a fetch.

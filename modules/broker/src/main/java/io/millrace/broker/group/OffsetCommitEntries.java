@@ -4,7 +4,6 @@ import io.millrace.coordinator.group.state.GroupCommand.OffsetToCommit;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Committed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
-import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
@@ -28,15 +27,13 @@ final class OffsetCommitEntries {
 
     private final RequestContext context;
     private final boolean byId;
-    private final @Nullable Errors whileRestored;
+    private final StaleCommits stale;
     private final List<OffsetToCommit> offsets = new ArrayList<>();
     private final List<ErrorCodeSetter> errorCodeSetters = new ArrayList<>();
 
-    /// @param byId          whether the request identifies topics by id instead of name
-    /// @param whileRestored the result for a topic that is being restored, whose offset is not stored: nobody has
-    ///                      read that topic yet, so it is a position in an earlier topic. Null to store it
-    OffsetCommitEntries(RequestContext context, boolean byId, @Nullable Errors whileRestored) {
-        this.whileRestored = whileRestored;
+    /// @param byId whether the request identifies topics by id instead of name
+    OffsetCommitEntries(RequestContext context, boolean byId, StaleCommits stale) {
+        this.stale = stale;
         this.context = context;
         this.byId = byId;
     }
@@ -44,6 +41,14 @@ final class OffsetCommitEntries {
     /// The topic that the request identifies by its name, or else by its id.
     Optional<Topic> findTopic(String name, Uuid id) {
         return byId ? context.image().readableTopic(id) : context.image().readableTopic(name);
+    }
+
+    /// Whether an offset gets its result at once instead of being added; see [StaleCommits#resultOf].
+    boolean dropIfStale(
+            Optional<Topic> topic, int lastPartition, long offset, int leaderEpoch, ErrorCodeSetter setter) {
+        var result = topic.isEmpty() ? null : stale.resultOf(topic.get(), lastPartition, offset, leaderEpoch);
+        if (result != null) setter.set(result.code());
+        return result != null;
     }
 
     /// @param topic see [#findTopic]
@@ -61,11 +66,7 @@ final class OffsetCommitEntries {
             return;
         }
         var existing = topic.get();
-        if (whileRestored != null
-                && ReservedTopics.contains(context.image(), context.image().sourceId(existing.id()))) {
-            setter.set(whileRestored.code());
-            return;
-        }
+
         int epoch = visibleEpoch(context, leaderEpoch);
         offsets.add(new OffsetToCommit(existing.name(), existing.id(), partition, offset, epoch, metadata));
         errorCodeSetters.add(setter);

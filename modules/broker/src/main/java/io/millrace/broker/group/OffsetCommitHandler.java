@@ -33,10 +33,8 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     @Override
     public Promise<OffsetCommitResponseData> handle(RequestContext context, OffsetCommitRequestData request) {
         var response = new OffsetCommitResponseData();
-        // a member that has to retry its commit would not join the rebalance of the restore
-        var whileRestored = request.generationIdOrMemberEpoch() < 0 ? null : Errors.NONE;
-        var entries =
-                new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, whileRestored);
+        var stale = new StaleCommits(context.image(), request.groupId(), request.generationIdOrMemberEpoch(), false);
+        var entries = new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, stale);
         for (var topic : request.topics()) response.topics().add(addTopic(topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
 
@@ -57,10 +55,18 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     private static OffsetCommitResponseTopic addTopic(OffsetCommitRequestTopic topic, OffsetCommitEntries entries) {
         var existing = entries.findTopic(topic.name(), topic.topicId());
         var response = new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+        int last = 0;
+        for (var partition : topic.partitions()) last = Math.max(last, partition.partitionIndex());
         for (var partition : topic.partitions()) {
             int index = partition.partitionIndex();
             var partitionResponse = new OffsetCommitResponsePartition().setPartitionIndex(index);
             response.partitions().add(partitionResponse);
+            if (entries.dropIfStale(
+                    existing,
+                    last,
+                    partition.committedOffset(),
+                    partition.committedLeaderEpoch(),
+                    partitionResponse::setErrorCode)) continue;
             entries.add(
                     existing,
                     index,

@@ -48,8 +48,8 @@ public final class TxnOffsetCommitHandler
     @Override
     public Promise<TxnOffsetCommitResponseData> handle(RequestContext context, TxnOffsetCommitRequestData request) {
         var response = new TxnOffsetCommitResponseData();
-        var entries = new OffsetCommitEntries(
-                context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        var stale = new StaleCommits(context.image(), request.groupId(), request.generationIdOrMemberEpoch(), true);
+        var entries = new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, stale);
         for (var topic : request.topics()) response.topics().add(addTopic(context, topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
         if (request.groupId().isEmpty()) {
@@ -83,16 +83,21 @@ public final class TxnOffsetCommitHandler
 
     private static TxnOffsetCommitResponseTopic addTopic(
             RequestContext context, TxnOffsetCommitRequestTopic topic, OffsetCommitEntries entries) {
-        var image = context.image();
-        var existing = entries.findTopic(topic.name(), topic.topicId())
-                .or(() -> successorOf(context, topic.topicId()))
-                // the output of the transaction would stay, and its offsets would go with the topic
-                .filter(found -> !image.remoteLogs().undo().hasFinalLock(image.sourceId(found.id())));
+
+        var existing = entries.findTopic(topic.name(), topic.topicId()).or(() -> successorOf(context, topic.topicId()));
         var response = new TxnOffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+        int last = 0;
+        for (var partition : topic.partitions()) last = Math.max(last, partition.partitionIndex());
         for (var partition : topic.partitions()) {
             int index = partition.partitionIndex();
             var partitionResponse = new TxnOffsetCommitResponsePartition().setPartitionIndex(index);
             response.partitions().add(partitionResponse);
+            if (entries.dropIfStale(
+                    existing,
+                    last,
+                    partition.committedOffset(),
+                    partition.committedLeaderEpoch(),
+                    partitionResponse::setErrorCode)) continue;
             entries.add(
                     existing,
                     index,

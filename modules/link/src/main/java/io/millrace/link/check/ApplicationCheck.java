@@ -122,7 +122,8 @@ final class ApplicationCheck {
                 .toList();
     }
 
-    /// A pattern may wait for names to come. It can be mistyped only if some name is neither selected nor excluded.
+    /// A pattern may wait for names to come. It can be mistyped only if some name is neither selected nor
+    /// excluded.
     private List<Difference> unmatched(Difference.Kind kind, NamePatterns patterns, Set<String> names) {
         if (names.stream().noneMatch(name -> !name.startsWith("_") && patterns.overlooks(name))) return List.of();
         var noun = kind.name().toLowerCase(Locale.ROOT);

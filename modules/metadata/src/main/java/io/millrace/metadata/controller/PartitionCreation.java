@@ -86,7 +86,9 @@ final class PartitionCreation {
                 for (int i = 0; i < partitions.size(); i++) {
                     int epoch = image.links().isReadOnly(topic.id())
                             ? 0
-                            : History.of(image).epochOfAddedPartition(topic);
+                            : Math.max(
+                                    History.of(image).epochOfAddedPartition(topic),
+                                    TopicCreation.firstEpoch(image, topic.name()));
                     var state = partitions.get(i).startingIn(epoch);
                     int min = MinInSyncReplicas.of(image, topic.name(), state);
                     records.add(new PartitionCreated(topic.id(), first + i, state.withInitialEligibleLeaders(min)));

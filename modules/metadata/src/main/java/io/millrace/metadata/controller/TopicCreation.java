@@ -117,7 +117,7 @@ final class TopicCreation {
 
     /// Running consumers may have positions in a deleted topic of this name. A later epoch tells them that the log
     /// was truncated to its start (KIP-320), so that they skip no record of the new topic.
-    private static int firstEpoch(ClusterImage image, String name) {
+    static int firstEpoch(ClusterImage image, String name) {
         return UndoImage.lastDeletionWithReaders(image, name)
                 .map(deletion -> deletion.leaderEpoch() + 1)
                 .orElse(0);

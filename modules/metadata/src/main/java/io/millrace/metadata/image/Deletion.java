@@ -29,7 +29,12 @@ public record Deletion(
     /// @param readers      the groups that had members
     /// @param problem      why something may not be saved; empty if all is
     public record Saved(
-            long wallMs, long backupWallMs, SortedMap<Integer, Long> ends, List<String> readers, String problem) {}
+            long wallMs,
+            long backupWallMs,
+            int partitions,
+            SortedMap<Integer, Long> ends,
+            List<String> readers,
+            String problem) {}
 
     public boolean isRecent(ClusterImage image) {
         return image.remoteLogs().clock().nowMs() - clockMs < AFTERMATH_MS;
@@ -44,6 +49,7 @@ public record Deletion(
         out.number(clockMs);
         out.number(saved.wallMs());
         out.number(saved.backupWallMs());
+        out.number(saved.partitions());
         out.map(saved.ends(), index -> out.number(index), out::number);
         out.list(saved.readers(), out::text);
         out.text(saved.problem());
@@ -60,6 +66,7 @@ public record Deletion(
                 new Saved(
                         in.longNumber(),
                         in.longNumber(),
+                        in.number(),
                         in.map(in::number, in::longNumber),
                         in.list(in::text),
                         in.text()));

@@ -32,9 +32,21 @@ public record UndoImage(List<TopicLock> locks, List<Deletion> deletions) {
 
     /// The recent deletion of a topic of this name in which running groups may still have positions.
     public static Optional<Deletion> lastDeletionWithReaders(ClusterImage image, String name) {
+        // commits ask this, so the usual case takes no search
+        var all = image.remoteLogs().undo().deletions();
+        if (all.isEmpty() || !all.getLast().isRecent(image)) return Optional.empty();
         return lastDeletion(image, name)
                 .filter(deletion ->
                         deletion.isRecent(image) && !deletion.saved().readers().isEmpty());
+    }
+
+    /// The same for a topic whose offsets have begun anew, and whose leader epochs follow those of the deleted
+    /// topic.
+    public static Optional<Deletion> predecessorWithReaders(ClusterImage image, Topic topic) {
+        boolean isNew = !ReservedTopics.isRestored(topic.id())
+                && image.links().mirror(topic.id()) == null
+                && image.view(topic.id()).isEmpty();
+        return isNew ? lastDeletionWithReaders(image, topic.name()) : Optional.empty();
     }
 
     /// Empty while the topic exists.

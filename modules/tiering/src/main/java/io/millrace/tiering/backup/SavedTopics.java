@@ -43,6 +43,7 @@ public record SavedTopics(
         var saved = new Deletion.Saved(
                 access.context().clock().wallMs(),
                 backup == null ? 0 : backup.wallMs(),
+                topic.partitions().size(),
                 ends(topic),
                 readers.getOrDefault(topic.id(), List.of()).stream()
                         .distinct()

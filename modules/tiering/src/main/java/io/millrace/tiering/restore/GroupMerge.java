@@ -118,10 +118,11 @@ final class GroupMerge {
             if (entry != null) metadata = entry.metadata();
             position = piece.shift() + offset;
             isBehind = offset < piece.dataEnd() && piece.log().remote().hasRecords();
+            if (isBehind && hadMembers(reader, piece, image))
+                warnings.add("group %s was running, and may repeat the records that it had not committed yet"
+                        .formatted(reader.group()));
         }
-        if (isBehind && hadMembers(reader, pieces.getLast(), image))
-            warnings.add("group %s was running, and may repeat the records that it had not committed yet"
-                    .formatted(reader.group()));
+
         return new GroupOffsets.Entry(partition, position, metadata);
     }
 

@@ -32,13 +32,12 @@ final class MergedSettings {
                 return refuse("another cleanup.policy");
             if (later.hasDelays() && laterPartitions > partitions) return refuse("delays and more partitions");
             if (laterPartitions != partitions)
-                warnings.add("the topic has %d partitions again instead of %d%s"
-                        .formatted(
-                                partitions,
-                                laterPartitions,
-                                later.hasDelays()
-                                        ? "; delayed records stay in their partitions, whatever their keys"
-                                        : ""));
+                warnings.add(
+                        "the later topic had %d partitions instead of %d, so records that producers had queued%s may be late or in other partitions than their keys; see auto.create.topics.keep.partitions"
+                                .formatted(
+                                        laterPartitions,
+                                        partitions,
+                                        later.hasDelays() ? ", and delayed records," : ""));
 
             var changes = new ArrayList<MetadataRecord>();
             for (var setting : new TreeMap<>(own).entrySet()) {

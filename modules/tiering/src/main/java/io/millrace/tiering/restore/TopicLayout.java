@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,10 @@ final class TopicLayout {
         var layout = Stream.<List<Piece>>generate(ArrayList::new).limit(count).toList();
         for (var part : parts) {
             var logs = part.logs();
-            var partitioner = logs.size() % count == 0 ? null : partitioner(parts.getFirst(), part);
+            var partitioner = partitionerOf(parts.getFirst());
+            if (!layout.getFirst().isEmpty() && mayMisplaceKeys(part, count, partitioner))
+                warnings.add(
+                        "some records of the later topic may not be in the partitions of their keys, because its number of partitions differed");
             for (int source = 0; source < logs.size(); source++) {
                 for (int target = 0; target < count; target++) {
                     var route = new KeyRoute(source, logs.size(), target, count, partitioner);
@@ -75,22 +79,24 @@ final class TopicLayout {
         pieces.add(new Piece(part, log, shift, tailOf(log).dataEnd(), route.takesAll() ? null : route));
     }
 
-    /// The partitioner that explains nine in ten keys of the first topic; null if there is none.
-    private @Nullable Partitioner partitioner(TopicPart first, TopicPart later) {
-        var sampled = first.logs().stream().map(this::tailOf).toList();
-        int all = sampled.stream().mapToInt(Tail::sampled).sum();
+    /// The partitioner that explains nine in ten keys; null if there is none.
+    private @Nullable Partitioner partitionerOf(TopicPart part) {
+        int all = countKeys(part, Tail::sampled);
         for (var partitioner : Partitioner.values())
-            if (all > 0
-                    && sampled.stream()
-                                            .mapToInt(tail -> tail.keys().getOrDefault(partitioner, 0))
-                                            .sum()
-                                    * 10L
-                            >= all * 9L) return partitioner;
-
-        if (later.logs().stream().anyMatch(log -> tailOf(log).sampled() > 0))
-            warnings.add(
-                    "the later topic had another number of partitions, and the partitioner is unknown: its records may not be in the partitions of their keys");
+            if (all > 0 && countKeys(part, tail -> tail.keys().getOrDefault(partitioner, 0)) * 10L >= all * 9L)
+                return partitioner;
         return null;
+    }
+
+    /// A topic that has grown has keys in several partitions.
+    private boolean mayMisplaceKeys(TopicPart part, int partitions, @Nullable Partitioner partitioner) {
+        int all = countKeys(part, Tail::sampled);
+        if (partitioner == null) return all > 0 && part.logs().size() % partitions != 0;
+        return partitions > 1 && countKeys(part, tail -> tail.keys().getOrDefault(partitioner, 0)) < all;
+    }
+
+    private int countKeys(TopicPart part, ToIntFunction<Tail> ofTail) {
+        return part.logs().stream().map(this::tailOf).mapToInt(ofTail).sum();
     }
 
     private Tail tailOf(RestoredLog log) {

@@ -1,0 +1,52 @@
+package io.millrace.broker.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Deletion;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.PartitionState;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StaleCommitsTest {
+
+    private static final Uuid NEW = new Uuid(1, 2);
+
+    /// The group `g` was reading four partitions in epoch 3. The next topic has one partition.
+    private static final ClusterImage IMAGE = ClusterImage.EMPTY.after(
+            List.of(
+                    new MetadataRecord.DeletionRecorded(new Deletion(
+                            Deletion.Kind.TOPIC,
+                            new Uuid(1, 1),
+                            "t",
+                            Uuid.ZERO_UUID,
+                            3,
+                            0,
+                            new Deletion.Saved(0, 0, 4, new TreeMap<>(), List.of("g"), ""))),
+                    new MetadataRecord.TopicCreated(NEW, "t"),
+                    new MetadataRecord.PartitionCreated(
+                            NEW, 0, PartitionState.ofReplicas(List.of(1)).startingIn(5))),
+            1);
+
+    @ParameterizedTest
+    @CsvSource({
+        "g, false, 0, 3, NONE",
+        "g, false, 3, -1, NONE",
+        "g, true, 0, 3, ILLEGAL_GENERATION",
+        "g, false, 0, 4,",
+        "g, false, 0, -1,",
+        "other, false, 3, 3,"
+    })
+    void onlyPositionsInTheDeletedTopicAreDropped(
+            String group, boolean isTransactional, int lastPartition, int epoch, @Nullable Errors expected) {
+        var commits = new StaleCommits(IMAGE, group, 1, isTransactional);
+
+        assertEquals(expected, commits.resultOf(IMAGE.topic(NEW).orElseThrow(), lastPartition, 67, epoch));
+    }
+}
