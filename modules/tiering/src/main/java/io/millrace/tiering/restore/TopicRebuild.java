@@ -26,6 +26,7 @@ import io.millrace.tiering.write.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -95,21 +96,8 @@ final class TopicRebuild {
     }
 
     Task<?> run(Lineage lineage) {
-        var interrupted = access.image()
-                .topic(request.newName())
-                .map(Topic::id)
-                .filter(id -> ReservedTopics.contains(access.image(), id)
-                        && ReservedTopics.continues(id, lineage.first().id())
-                        && !lineage.hasDelays());
-        boolean reservesFirst = lineage.live() == null && (deletedRecords == null || interrupted.isPresent());
-        if (!reservesFirst)
-            target = continuing(lineage, ReservedTopics.newId((int) access.randomNumber(), access.randomNumber()));
-        else
-            target = interrupted
-                    .filter(_ -> request.wantsLastState())
-                    .orElseGet(() ->
-                            continuing(lineage, lineage.stored().getFirst().newId(access, lineage.hasDelays())));
-
+        boolean reservesFirst = lineage.live() == null
+                && (deletedRecords == null || findInterrupted(lineage).isPresent());
         var built = reservesFirst ? reserveAndCopy(lineage) : copyAndReserve(lineage);
         return built.then(state -> {
             var purged = deletedRecords == null
@@ -122,9 +110,20 @@ final class TopicRebuild {
         });
     }
 
+    /// The reservation of an earlier attempt, whose copy can be continued.
+    private Optional<Uuid> findInterrupted(Lineage lineage) {
+        if (lineage.hasDelays() || !request.wantsLastState()) return Optional.empty();
+        var image = access.image();
+        return image.topic(request.newName())
+                .map(Topic::id)
+                .filter(id -> ReservedTopics.contains(image, id)
+                        && ReservedTopics.continues(id, lineage.first().id()));
+    }
+
     /// Groups wait for their offsets, so these come before the copy.
     private Task<RestoredState> reserveAndCopy(Lineage lineage) {
-
+        target = findInterrupted(lineage)
+                .orElseGet(() -> continuing(lineage, lineage.stored().getFirst().newId(access, lineage.hasDelays())));
         return whileSaved(lineage, (_, locks) -> reserve(lineage.stored(), locks))
                 .then(state -> Task.collect(lineage.stored(), source -> source.plan(access))
                         .then(this::arrange)
@@ -135,6 +134,7 @@ final class TopicRebuild {
     }
 
     private Task<RestoredState> copyAndReserve(Lineage lineage) {
+        target = continuing(lineage, ReservedTopics.newId((int) access.randomNumber(), access.randomNumber()));
         Task<RestoredState> reserved = backups.saving()
                 .locks()
                 .during(
@@ -158,7 +158,7 @@ final class TopicRebuild {
                         : Task.done());
     }
 
-    /// A trouble that passes must not cost the whole copy.
+    /// Tries several times, so that a transient failure does not cost the whole copy.
     private Task<RestoredState> swap(Lineage lineage, TopicLock hold, int attempt) {
         var live = request.keepsName() ? lineage.live() : null;
         lockedNs = access.nowNs();
@@ -178,7 +178,7 @@ final class TopicRebuild {
                         : swapped);
     }
 
-    /// Only a topic that has lost no records gives none of its offsets to other records.
+    /// A topic that has lost records uses their offsets again, so it is no continuation.
     private Uuid continuing(Lineage lineage, Uuid id) {
         var first = lineage.first().id();
         boolean isWhole = lineage.stored().isEmpty()
@@ -269,7 +269,6 @@ final class TopicRebuild {
     private Task<?> arrange(List<TopicPart> planned) {
         parts = new ArrayList<>(planned);
         var first = parts.getFirst();
-
         var deleted = deletedRecords;
         Task<TopicPart> extended = deleted == null
                 ? Task.of(first)
