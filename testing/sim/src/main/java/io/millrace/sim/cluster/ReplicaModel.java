@@ -79,6 +79,12 @@ final class ReplicaModel {
         return durableEnd < Math.min(lostDurableEnd, committedEnd);
     }
 
+    /// The partition that was last seen open, which may be closed by now.
+    @Nullable
+    Partition lastOpen() {
+        return partition;
+    }
+
     /// The last batch of this replica.
     @Nullable
     BatchId lastBatch() {

@@ -93,12 +93,23 @@ final class ReplicaSetChecker {
     void onDormant(int node, DormantReplica replica, ClusterImage image) {
         var state = state(image);
         if (state == null || truncationEpoch >= 0) return;
+        if (replica.isLeader()) checkLastCommit(node, image);
         long end = replica.logEndOffset();
         if (end > committedEnd || (end < committedEnd && state.inSync().contains(node)))
             throw new InvariantViolation(
                     "R19",
                     "node %d has %s dormant at %d, but %d is committed: %s"
                             .formatted(node, replica, end, committedEnd, state));
+    }
+
+    /// A leader may commit its last records and go dormant in one iteration, when a follower leaves the ISR.
+    private void checkLastCommit(int node, ClusterImage image) {
+        var replica = replicas.get(node);
+        var closed = replica == null ? null : replica.lastOpen();
+        if (replica == null || closed == null || closed.highWatermark() <= committedEnd) return;
+        committedEnd = closed.highWatermark();
+        checkDurableReplicas(replica.updateMinInSync(image, closed));
+        checkElectableReplicas(image);
     }
 
     /// Whether the last checks need the log of a dormant replica, which the cluster has no reason to open.
