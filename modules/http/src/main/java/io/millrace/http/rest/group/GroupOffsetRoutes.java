@@ -59,9 +59,9 @@ public final class GroupOffsetRoutes {
             var row = fields(lag.partition(), lag.committed())
                     .put("end_offset", lag.stableEnd())
                     .put("lag", lag.records())
-                    .put("deleted_unread", lag.deletedUnread())
                     .put("lag_seconds", ages.get(lag.partition()))
                     .put("high_watermark", lag.end());
+            if (lag.committed() != null) row.put("deleted_unread", lag.deletedUnread());
             (lag.committed() == null ? uncommitted : committed).add(row.values());
         }
         return RestResponse.ofTree(
