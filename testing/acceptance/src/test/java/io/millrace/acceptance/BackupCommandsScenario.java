@@ -407,7 +407,10 @@ class BackupCommandsScenario {
         try (var slow = RunningClient.consumer(node.bootstrap(), "slow", "other")) {
             slow.awaitCount(1);
             cli(node, 0, "topic restore orders --at @" + timeMs);
-            assertHas("orders", cli(node, 0, "group describe slow"));
+            try (var admin = node.admin()) {
+                var offsets = get(admin.listConsumerGroupOffsets("slow").partitionsToOffsetAndMetadata());
+                assertEquals(0, TestTopics.getValue(offsets, ORDERS).offset());
+            }
         }
         awaitManyBackups(node);
         assertEquals(List.of("a", "b", "c"), node.values("orders"));
