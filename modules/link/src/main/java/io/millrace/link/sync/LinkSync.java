@@ -75,7 +75,7 @@ public final class LinkSync {
     private void noteSource(Link link, String failure) {
         troubles.remove(Part.SOURCE);
         if (failure.isEmpty()) return;
-        // whoever decides on a failover has to know which topics are missing
+        // before a failover, the operator has to know which topics are missing
         troubles.keySet().removeIf(part -> part != Part.TOPICS || link.mode() == Link.Mode.ENDED);
         var remedy = link.mode() == Link.Mode.ENDED
                 ? "if the source is switched off permanently, type `millrace link delete " + link.name() + "`"

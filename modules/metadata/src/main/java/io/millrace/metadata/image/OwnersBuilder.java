@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the owners of the next image.
 ///
-/// Invariant: the record that deletes an object or a setting also ends its ownership. So whoever creates it again
-/// inherits no owner. Subjects are not in the metadata, and the registry ends their ownership.
+/// Invariant: the record that deletes an object or a setting also ends its ownership. So a user who creates it
+/// again inherits no owner. Subjects are not in the metadata, and the registry ends their ownership.
 final class OwnersBuilder {
 
     private final BucketMap<OwnedObject, Ownership> before;
