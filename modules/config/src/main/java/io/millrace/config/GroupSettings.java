@@ -98,6 +98,10 @@ public final class GroupSettings {
             .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")
             .doc("The longest time between two deliveries of a record to a share group.");
 
+    public static final ConfigKey<Boolean> SPLIT_WAIT = ConfigKey.ofBoolean("split.wait", true)
+            .doc("Whether the group gets the new partitions of a topic that has grown in key order only after the"
+                    + " earlier records of their keys. With false it gives up that order.");
+
     /// Every setting of a group.
     public static final List<ConfigKey<?>> ALL = List.of(
             CONSUMER_ASSIGNMENT_MS,
@@ -120,6 +124,7 @@ public final class GroupSettings {
             SHARE_BACKOFF,
             SHARE_MAX_BACKOFF,
             SHARE_SESSION_MS,
+            SPLIT_WAIT,
             StreamsGroupSettings.ofGroup(StreamsGroupSettings.RECOVERY_LAG),
             StreamsGroupSettings.ofGroup(StreamsGroupSettings.ASSIGNMENT_MS),
             ConfigKey.ofString("streams.assignor.name", "").withoutEffect(),

@@ -253,6 +253,29 @@ public final class TopicSettings {
             .doc("Whether remote.storage.enable=false may delete the topic's records in the object store. Those that"
                     + " are not on the disks any more are lost then.");
 
+    public static final ConfigKey<String> PARTITIONER = ConfigKey.oneOf(
+                    "partitioner", "any", "any", "murmur2", "crc32", "fnv1a")
+            .doc("How producers are to hash keys: murmur2 like Java, crc32 like librdkafka, or fnv1a like Sarama. HTTP,"
+                    + " the command line and the console use it, and murmur2 if it is any.");
+
+    public static final ConfigKey<Boolean> ENFORCE_PARTITIONER = ConfigKey.ofBoolean("partitioner.enforce", false)
+            .doc("Whether a batch is refused if the topic's partitioner puts one of its keys into another partition."
+                    + " With partitioner=any, murmur2 is enforced.");
+
+    public static final ConfigKey<Boolean> KEEP_ORDER = ConfigKey.ofBoolean("partitions.keep.order", false)
+            .doc("Whether every key stays in order when partitions are added, also by Kafka's tools.");
+
+    public static final ConfigKey<Duration> SPLIT_QUIET = ConfigKey.ofMillis("split.quiet.ms", Duration.ofSeconds(2))
+            .allow(v -> v.toMillis() >= 100 && v.toDays() < 1, "at least 100 milliseconds, and less than a day")
+            .doc("After a growth in key order, groups wait until an old partition has got no moved key for this long."
+                    + " It must exceed linger.ms and the retry backoff of producers.");
+
+    public static final ConfigKey<Duration> SPLIT_TIMEOUT = ConfigKey.ofMillis(
+                    "split.timeout.ms", Duration.ofMinutes(10))
+            .allow(v -> !v.isNegative() && v.toDays() < 365, "0 or more milliseconds, and less than a year")
+            .doc("For how long after a growth in key order producers may use the old number of partitions. Later they"
+                    + " are only reported, and hold up no group. It should cover their metadata.max.age.ms.");
+
     /// Whether a record is on the disk before it is acknowledged: with `durability=fsync`, and with
     /// `flush.messages=1`, which says the same in Kafka.
     public static boolean isSyncedBeforeResponse(ConfigValues values) {
@@ -274,6 +297,11 @@ public final class TopicSettings {
             TIMESTAMP_BEFORE_MAX_MS,
             TIMESTAMP_TYPE,
             MIN_INSYNC_REPLICAS,
+            PARTITIONER,
+            ENFORCE_PARTITIONER,
+            KEEP_ORDER,
+            SPLIT_QUIET,
+            SPLIT_TIMEOUT,
             PREALLOCATE,
             RECORD_VALIDATION,
             REPLICATION_FACTOR,

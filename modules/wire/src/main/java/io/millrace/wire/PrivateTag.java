@@ -37,6 +37,11 @@ public enum PrivateTag {
     REDRIVE_FORMER_ID(20_023),
     TOPIC_OVERVIEW(20_080),
     REPLICA_COUNTS(20_081),
+    SPLITS(20_140),
+
+    // CreatePartitions
+    /// Marks a topic that is to grow in key order.
+    KEEP_ORDER(20_141),
 
     // ListGroups, DescribeGroups, OffsetFetch
     GROUP_POSITIONS(20_000),
@@ -114,6 +119,7 @@ public enum PrivateTag {
     CLIENTS(20_040),
     CONDITIONS(20_041),
     READERS(20_042),
+    KEYS(20_142),
 
     /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
     CLUSTER_DELETE(20_049),

@@ -10,6 +10,7 @@ import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -47,7 +48,9 @@ public final class CreatePartitionsHandler
     @Override
     public Promise<CreatePartitionsResponseData> handle(RequestContext context, CreatePartitionsRequestData request) {
         var checks = request.topics().stream()
-                .map(topic -> keyOrder.findObstacle(context.shard(), topic.name(), topic.count()))
+                .map(topic -> newPartitions(topic).keepsOrder(context.image())
+                        ? Promise.completed(Optional.<String>empty())
+                        : keyOrder.findObstacle(context.shard(), topic.name(), topic.count()))
                 .toList();
         return Promise.allOf(checks).flatMap(obstacles -> create(context, request, obstacles.iterator()));
     }
@@ -98,7 +101,7 @@ public final class CreatePartitionsHandler
                 : topic.assignments().stream()
                         .map(assignment -> assignment.brokerIds())
                         .toList();
-        return new NewPartitions(topic.name(), topic.count(), assignments);
+        return new NewPartitions(topic.name(), topic.count(), assignments, PrivateTag.KEEP_ORDER.isIn(topic));
     }
 
     private static CreatePartitionsResponseData response(RequestContext context, List<GrownTopic> topics) {

@@ -1,5 +1,7 @@
 package io.millrace.broker.admin;
 
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
@@ -7,8 +9,10 @@ import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.Partitioner;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.ReplicaCounts;
+import io.millrace.wire.SplitsField;
 import io.millrace.wire.TopicOverviewField;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -157,7 +161,14 @@ final class MetadataResponseBuilder {
         for (int i = 0; i < topic.partitions().size(); i++) {
             partitions.add(partition(i, topic.partitions().get(i)));
         }
-        return withPartitions(topic, partitions);
+        var response = withPartitions(topic, partitions);
+        return PrivateTag.SPLITS.isIn(request) ? splitsOf(topic).addTo(response) : response;
+    }
+
+    private SplitsField splitsOf(Topic topic) {
+        var declared =
+                context.image().config(ConfigResource.topic(topic.name())).get(TopicSettings.PARTITIONER.name());
+        return new SplitsField(Partitioner.named(declared).orElse(null), topic.splits());
     }
 
     private static MetadataResponseTopic withPartitions(Topic topic, List<MetadataResponsePartition> partitions) {

@@ -54,7 +54,8 @@ final class ClusterUpgrade extends AdminCommand {
             "idle partitions go dormant, and nodes can be dedicated controllers or brokers",
             "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere",
             "restores and full outages are recorded, and leader epochs never go back for running clients",
-            "deletions can be undone while applications run, and cluster files own what they declare");
+            "deletions can be undone while applications run, and cluster files own what they declare",
+            "topics can get more partitions while every key stays in order, and can declare their partitioner");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

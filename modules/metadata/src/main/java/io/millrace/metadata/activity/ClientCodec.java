@@ -8,6 +8,7 @@ import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.KeyReport;
 import io.millrace.model.activity.ReaderReport;
 import io.millrace.model.activity.Throttling;
 import java.nio.ByteBuffer;
@@ -22,6 +23,7 @@ public final class ClientCodec {
     private static final VersionedMessage QUERY = new VersionedMessage("a question about clients", 1);
     private static final VersionedMessage ANSWER = new VersionedMessage("an answer about clients", 1);
     private static final VersionedMessage READERS = new VersionedMessage("an answer about readers", 1);
+    private static final VersionedMessage KEYS = new VersionedMessage("an answer about keys", 1);
     private static final int TYPE = 1;
 
     private ClientCodec() {}
@@ -74,6 +76,33 @@ public final class ClientCodec {
             if (type != TYPE) throw READERS.unknownTypeError(type);
             return in.list(() -> new ReaderReport(
                     readIdentity(in), in.flag(), in.map(in::text, () -> in.map(in::number, in::longNumber))));
+        });
+    }
+
+    /// The answer to a [ClientQuery] in the tag `KEYS` of DescribeCluster.
+    public static byte[] encodeKeys(List<KeyReport> reports) {
+        var out = new FieldWriter();
+        out.list(reports, report -> {
+            write(report.identity(), out);
+            out.text(report.topic());
+            out.list(report.partitioners(), out::text);
+            List.of(report.keys(), report.ageMs(), report.movedKeyAgeMs()).forEach(out::number);
+            out.flag(report.isUnacknowledged());
+        });
+        return KEYS.encode(TYPE, out);
+    }
+
+    public static List<KeyReport> decodeKeys(ByteBuffer bytes) {
+        return KEYS.decode(bytes, (type, in) -> {
+            if (type != TYPE) throw KEYS.unknownTypeError(type);
+            return in.list(() -> new KeyReport(
+                    readIdentity(in),
+                    in.text(),
+                    in.list(in::text),
+                    in.longNumber(),
+                    in.longNumber(),
+                    in.longNumber(),
+                    in.flag()));
         });
     }
 

@@ -21,7 +21,6 @@ import io.millrace.metadata.controller.ReplicaCommand.ReplicaChange;
 import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
 import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.metadata.image.AclCodec;
@@ -165,16 +164,6 @@ final class CommandValueCodecs {
 
     static TopicRef topicRef(FieldReader in) {
         return in.flag() ? new TopicRef.ById(in.uuid()) : new TopicRef.ByName(in.text());
-    }
-
-    static void write(NewPartitions topic, FieldWriter out) {
-        out.text(topic.topic());
-        out.number(topic.count());
-        out.optional(topic.assignments(), all -> out.list(all, replicas -> ValueCodecs.ids(replicas, out)));
-    }
-
-    static NewPartitions newPartitions(FieldReader in) {
-        return new NewPartitions(in.text(), in.number(), in.optional(() -> in.list(() -> ValueCodecs.ids(in))));
     }
 
     static void write(ConfigEdits edits, FieldWriter out) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.GroupSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
@@ -44,10 +45,26 @@ final class ConfigChanges {
 
     /// The settings that older releases do not obey, with the first level that those releases do not support.
     private static final Map<String, ClusterLevel> LEVELS = InsertionOrdered.copyOf(new TreeMap<>(Map.of(
-            ServerSettings.CORDONED_LOG_DIRS.name(), ClusterLevel.REASSIGNMENT,
-            ServerSettings.REPLICAS_MOVE_TO.name(), ClusterLevel.REASSIGNMENT,
-            TopicSettings.REPLICATION_FACTOR.name(), ClusterLevel.REASSIGNMENT,
-            TopicSettings.DELIVERY_DELAY.name(), ClusterLevel.DELAYED_RECORDS)));
+            ServerSettings.CORDONED_LOG_DIRS.name(),
+            ClusterLevel.REASSIGNMENT,
+            ServerSettings.REPLICAS_MOVE_TO.name(),
+            ClusterLevel.REASSIGNMENT,
+            TopicSettings.REPLICATION_FACTOR.name(),
+            ClusterLevel.REASSIGNMENT,
+            TopicSettings.DELIVERY_DELAY.name(),
+            ClusterLevel.DELAYED_RECORDS,
+            TopicSettings.PARTITIONER.name(),
+            ClusterLevel.SPLITS,
+            TopicSettings.ENFORCE_PARTITIONER.name(),
+            ClusterLevel.SPLITS,
+            TopicSettings.KEEP_ORDER.name(),
+            ClusterLevel.SPLITS,
+            TopicSettings.SPLIT_QUIET.name(),
+            ClusterLevel.SPLITS,
+            TopicSettings.SPLIT_TIMEOUT.name(),
+            ClusterLevel.SPLITS,
+            GroupSettings.SPLIT_WAIT.name(),
+            ClusterLevel.SPLITS)));
 
     private final ConfigSchema schema;
 

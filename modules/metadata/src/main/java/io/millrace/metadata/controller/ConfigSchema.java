@@ -1,10 +1,15 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.DerivedDefaults;
+import io.millrace.config.LayeredServerConfig;
+import io.millrace.config.SettingRegistry;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Defines which settings a resource can have, and which values are valid.
@@ -41,4 +46,13 @@ public interface ConfigSchema {
 
     /// The default of a setting as text; empty when there is none.
     String defaultText(ConfigResource.Kind kind, String name);
+
+    /// The settings from which topics inherit, as far as the controller knows them.
+    ///
+    /// @param startup see [#server]
+    static LayeredServerConfig serverConfig(ClusterImage image, ConfigValues startup) {
+        var ofCluster = new TreeMap<>(image.config(ConfigResource.ALL_BROKERS));
+        ofCluster.entrySet().removeIf(setting -> !SettingRegistry.isValid(setting.getKey(), setting.getValue()));
+        return new LayeredServerConfig(Map.of(), ofCluster, startup.texts(), DerivedDefaults.HostResources.SMALLEST);
+    }
 }

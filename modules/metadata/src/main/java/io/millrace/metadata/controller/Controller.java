@@ -47,9 +47,11 @@ public final class Controller {
     private final ConfigChanges configChanges;
     private final DeadLetterSourceRules deadLetterSources;
     private final LinkRules links;
+    private final SplitRules splits;
 
     public Controller(ConfigSchema schema) {
         this.configChanges = new ConfigChanges(schema);
+        this.splits = new SplitRules(schema);
         this.topicCreation = new TopicCreation(configChanges);
         this.deadLetterSources = new DeadLetterSourceRules(topicCreation);
         this.links = new LinkRules(new MirrorCreation(topicCreation, configChanges));
@@ -100,7 +102,8 @@ public final class Controller {
             case UndoCommand undo -> UndoRules.decide(image, undo, topicCreation);
             case TopicCommand.FillTopic fill -> TopicRestoreRules.fill(image, fill);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
-            case CreatePartitions create -> PartitionCreation.create(image, create);
+            case CreatePartitions create -> PartitionCreation.create(image, create, splits, nowMs);
+            case TopicCommand.ChangeSplit change -> SplitRules.change(image, change);
             case ConfigCommand.SetOwners set -> OwnerRules.set(image, set);
             case AlterConfigs alter ->
                 ReplicationFactorChange.addTo(

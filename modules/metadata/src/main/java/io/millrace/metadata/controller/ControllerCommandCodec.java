@@ -102,6 +102,8 @@ public final class ControllerCommandCodec {
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
             case UndoCommand _ -> ClusterLevel.UNDO;
+            case TopicCommand.ChangeSplit _ -> ClusterLevel.SPLITS;
+            case CreatePartitions create when GrowthCommandCodec.asksForOrder(create) -> ClusterLevel.SPLITS;
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
             case NodeCommand.DemoteNode _, NodeCommand.ReinstateNode _ -> ClusterLevel.DEMOTION;
             case ConfigCommand.SetOwners _ -> ClusterLevel.UNDO;
@@ -274,12 +276,8 @@ public final class ControllerCommandCodec {
                 out.list(topics, topic -> CommandValueCodecs.write(topic, out));
                 yield 13;
             }
-            case CreatePartitions(var topics, int seed, boolean validateOnly) -> {
-                out.list(topics, topic -> CommandValueCodecs.write(topic, out));
-                out.number(seed);
-                out.flag(validateOnly);
-                yield 14;
-            }
+            case CreatePartitions create -> GrowthCommandCodec.write(create, out);
+            case TopicCommand.ChangeSplit change -> GrowthCommandCodec.write(change, out);
             case AlterConfigs(var resources, boolean validateOnly) -> {
                 out.list(resources, edits -> CommandValueCodecs.write(edits, out));
                 out.flag(validateOnly);
@@ -404,8 +402,8 @@ public final class ControllerCommandCodec {
             case 11 -> new HashImage();
             case 12 -> createTopics(in);
             case 13 -> new DeleteTopics(in.list(() -> CommandValueCodecs.topicRef(in)));
-            case 14 ->
-                new CreatePartitions(in.list(() -> CommandValueCodecs.newPartitions(in)), in.number(), in.flag());
+            case GrowthCommandCodec.CREATE, GrowthCommandCodec.CREATE_IN_ORDER, GrowthCommandCodec.CHANGE_SPLIT ->
+                GrowthCommandCodec.read(type, in);
             case 15 -> new AlterConfigs(in.list(() -> CommandValueCodecs.edits(in)), in.flag());
             case 16 -> new ReplaceConfigs(in.list(() -> CommandValueCodecs.newConfigs(in)), in.flag());
             case 17 -> new AllocateProducerIds(in.number());

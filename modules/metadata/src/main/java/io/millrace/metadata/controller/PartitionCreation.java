@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.controller.ConfigSchema.ConfigError;
 import io.millrace.metadata.controller.ControllerResponse.GrownTopic;
 import io.millrace.metadata.controller.ControllerResponse.PartitionsCreated;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
@@ -15,6 +16,7 @@ import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Decides the creation of partitions in existing topics, with Kafka's error codes and messages.
@@ -22,7 +24,7 @@ final class PartitionCreation {
 
     private PartitionCreation() {}
 
-    static ControllerResult create(ClusterImage image, CreatePartitions command) {
+    static ControllerResult create(ClusterImage image, CreatePartitions command, SplitRules splits, long nowMs) {
         var budget = new HeapBudget(image);
         var placement = new ReplicaPlacement(image, command.seed());
         var records = new ArrayList<MetadataRecord>();
@@ -39,20 +41,29 @@ final class PartitionCreation {
                         "Excessively large number of additional partitions per request."));
                 continue;
             }
-            boolean isMirror = image.topic(requested.topic())
-                    .filter(topic -> image.links().isReadOnly(topic.id()))
-                    .isPresent();
-            results.add(
-                    isMirror
-                            ? new GrownTopic(
-                                    requested.topic(),
-                                    Errors.POLICY_VIOLATION,
-                                    requested.topic() + " is a mirror: add the partitions at its source.")
-                            : create(image, requested, placement, budget, records));
+            var topic = image.topic(requested.topic()).orElse(null);
+            boolean isSplit =
+                    topic != null && requested.count() > topic.partitions().size() && requested.keepsOrder(image);
+            var refusal = topic == null
+                    ? Optional.<ConfigError>empty()
+                    : refuseMirror(image, topic)
+                            .or(() -> isSplit ? splits.validate(image, topic, requested.count()) : Optional.empty());
+            var result = refusal.map(error -> new GrownTopic(requested.topic(), error.code(), error.message()))
+                    .orElseGet(() -> create(image, requested, placement, budget, records));
+            if (topic != null && isSplit && result.code() == Errors.NONE)
+                SplitRules.open(topic, requested.count(), nowMs, records);
+            results.add(result);
         }
         duplicates.forEach(name -> results.add(new GrownTopic(name, Errors.INVALID_REQUEST, "Duplicate topic name.")));
         return new ControllerResult(
                 command.validateOnly() ? List.of() : records, new PartitionsCreated(List.copyOf(results)));
+    }
+
+    private static Optional<ConfigError> refuseMirror(ClusterImage image, Topic topic) {
+        return image.links().isReadOnly(topic.id())
+                ? Optional.of(new ConfigError(
+                        Errors.POLICY_VIOLATION, topic.name() + " is a mirror: add the partitions at its source."))
+                : Optional.empty();
     }
 
     static GrownTopic create(
@@ -79,7 +90,7 @@ final class PartitionCreation {
                     topic.name(),
                     Errors.INVALID_REQUEST,
                     "The recovered cluster has not read its newest backup yet. Try again when the topic has leaders.");
-        return switch (budget.admit(topic.name(), place(topic, requested, placement))) {
+        return switch (budget.admit(topic.name(), place(image, topic, requested, placement))) {
             case Refused(var code, var message) -> new GrownTopic(topic.name(), code, message);
             case Placed(var partitions) -> {
                 int first = topic.partitions().size();
@@ -98,7 +109,8 @@ final class PartitionCreation {
         };
     }
 
-    private static ReplicaPlacement.Result place(Topic topic, NewPartitions requested, ReplicaPlacement placement) {
+    private static ReplicaPlacement.Result place(
+            ClusterImage image, Topic topic, NewPartitions requested, ReplicaPlacement placement) {
         int current = topic.partitions().size();
         if (requested.count() == current)
             return new Refused(Errors.INVALID_PARTITIONS, "Topic already has " + current + " partition(s).");
@@ -116,7 +128,10 @@ final class PartitionCreation {
         int additional = requested.count() - current;
         int factor = topic.partitions().getFirst().target().size();
         var assignments = requested.assignments();
-        if (assignments == null) return placement.placeEvenly(additional, factor);
+        if (assignments == null)
+            return requested.keepsOrder(image)
+                    ? placement.placeWithParents(topic.partitions(), additional, factor)
+                    : placement.placeEvenly(additional, factor);
         if (assignments.size() != additional)
             return new Refused(
                     Errors.INVALID_REPLICA_ASSIGNMENT,

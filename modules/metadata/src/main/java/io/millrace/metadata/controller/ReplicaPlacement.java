@@ -77,8 +77,25 @@ final class ReplicaPlacement {
                     "The target replication factor of %d cannot be reached because only %d broker(s) are registered or some brokers have all their log directories cordoned."
                             .formatted(factor, nodes.size()));
         var partitions = new ArrayList<PartitionState>(count);
-        for (int i = 0; i < count; i++) partitions.add(newPartition(chooseReplicas(factor)));
+        for (int i = 0; i < count; i++) partitions.add(newPartition(chooseReplicas(factor), PartitionState.NO_LEADER));
         return new Placed(partitions);
+    }
+
+    /// Places `count` children of a split on the nodes of their parents, or evenly where these take no replicas.
+    ///
+    /// KafkaJS partitions its records anew when it retries, and drops those for brokers that have responded
+    /// already. So the leader that refuses a moved key has to be the leader that takes it.
+    Result placeWithParents(List<PartitionState> parents, int count, int factor) {
+        var even = placeEvenly(count, factor);
+        if (!(even instanceof Placed(var partitions))) return even;
+        var children = new ArrayList<>(partitions);
+        for (int i = 0; i < count; i++) {
+            var parent = parents.get(i % parents.size());
+            if (validate(parent.target(), List.of(), ANY_FACTOR) != null) continue;
+            var child = newPartition(parent.target(), parent.leader());
+            if (child.hasLeader()) children.set(i, child);
+        }
+        return new Placed(children);
     }
 
     /// The next leader in turn and its followers. Among equally suitable followers, the next in turn is chosen.
@@ -103,11 +120,12 @@ final class ReplicaPlacement {
 
     /// A new partition; its active replicas are in sync. If there is only one, it has to confirm the partition
     /// when other nodes could take its place.
-    private PartitionState newPartition(List<Integer> replicas) {
+    private PartitionState newPartition(List<Integer> replicas, int wantedLeader) {
         var inSync = replicas.stream()
                 .filter(id -> eligibility.fitness(id).compareTo(NodeFitness.RESIGNED) < 0)
                 .toList();
-        int leader = eligibility.bestLeader(inSync, PartitionState.NO_LEADER);
+        int leader =
+                inSync.contains(wantedLeader) ? wantedLeader : eligibility.bestLeader(inSync, PartitionState.NO_LEADER);
         var state = new PartitionState(replicas, inSync, List.of(), leader, 0, 0);
         boolean mayMove =
                 replicas.size() == 1 && nodes.size() > 1 && image.level().includes(ClusterLevel.CONFIRMED_PARTITIONS);
@@ -125,7 +143,7 @@ final class ReplicaPlacement {
             var error = validate(replicas, List.of(), expectedFactor);
             if (error != null) return new Refused(Errors.INVALID_REPLICA_ASSIGNMENT, error);
             expectedFactor = replicas.size();
-            var state = newPartition(replicas);
+            var state = newPartition(replicas, PartitionState.NO_LEADER);
             if (!state.hasLeader())
                 return new Refused(
                         Errors.INVALID_REPLICA_ASSIGNMENT,

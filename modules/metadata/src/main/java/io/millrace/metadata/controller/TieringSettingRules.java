@@ -2,20 +2,16 @@ package io.millrace.metadata.controller;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
-import io.millrace.config.DerivedDefaults;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ObjectStoreSettings;
-import io.millrace.config.SettingRegistry;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicNameRules;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -32,11 +28,8 @@ final class TieringSettingRules {
 
     /// @param startup the settings that the controller's node was started with
     TieringSettingRules(ClusterImage image, ConfigValues startup) {
-        var ofCluster = new TreeMap<>(image.config(ConfigResource.ALL_BROKERS));
-        ofCluster.entrySet().removeIf(setting -> !SettingRegistry.isValid(setting.getKey(), setting.getValue()));
         this.image = image;
-        this.server =
-                new LayeredServerConfig(Map.of(), ofCluster, startup.texts(), DerivedDefaults.HostResources.SMALLEST);
+        this.server = ConfigSchema.serverConfig(image, startup);
     }
 
     /// Whether a change of these settings can break a rule.

@@ -1,8 +1,13 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.model.Split;
 import io.millrace.model.access.Client;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,10 +153,26 @@ public sealed interface TopicCommand extends ControllerCommand {
 
     /// @param count       the new total number of partitions
     /// @param assignments the replicas of each new partition; null when the controller places them
-    record NewPartitions(String topic, int count, @Nullable List<List<Integer>> assignments) {
+    /// @param asksForOrder whether the topic is to grow in key order, whatever its settings say
+    record NewPartitions(String topic, int count, @Nullable List<List<Integer>> assignments, boolean asksForOrder) {
 
         public NewPartitions {
             assignments = assignments == null ? null : List.copyOf(assignments);
         }
+
+        public NewPartitions(String topic, int count, @Nullable List<List<Integer>> assignments) {
+            this(topic, count, assignments, false);
+        }
+
+        /// Whether the request or the topic asks for a growth in key order.
+        public boolean keepsOrder(ClusterImage image) {
+            return asksForOrder
+                    || ConfigValues.of(image.config(ConfigResource.topic(topic)))
+                            .get(TopicSettings.KEEP_ORDER);
+        }
     }
+
+    /// The leader of a parent replaces its split by the next version. Response: [ControllerResponse.Done], or a
+    /// refusal if the leader or the split has changed.
+    record ChangeSplit(Uuid topic, int leaderEpoch, Split next) implements TopicCommand {}
 }

@@ -37,6 +37,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.model.Split;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclSet;
 import io.millrace.model.owner.OwnedObject;
@@ -81,7 +82,26 @@ final class ClusterImageBuilder {
     private boolean hasChanges;
 
     /// A topic with a mutable list of partitions.
-    private record MutableTopic(Uuid id, String name, List<PartitionState> partitions) {}
+    ///
+    /// @param changedSplits by parent and growth
+    private record MutableTopic(
+            Topic before, List<PartitionState> partitions, Map<List<Integer>, Split> changedSplits) {
+
+        MutableTopic(Topic before) {
+            this(before, new ArrayList<>(before.partitions()), new LinkedHashMap<>());
+        }
+
+        /// Returns the version that it replaces.
+        Optional<Split> set(Split split) {
+            return Optional.ofNullable(changedSplits.put(List.of(split.parent(), split.from()), split))
+                    .or(() -> before.splits().find(split.parent(), split.from()));
+        }
+
+        Topic build() {
+            return new Topic(
+                    before.name(), before.id(), partitions, before.splits().with(changedSplits.values()));
+        }
+    }
 
     /// @param index the index of the last record
     ClusterImageBuilder(ClusterImage before, long index) {
@@ -145,6 +165,12 @@ final class ClusterImageBuilder {
                     throw new IllegalArgumentException("there is no partition " + partition);
                 removeFromTotals(id, partition, topic.partitions().set(partition, state));
                 addToTotals(id, partition, state);
+            }
+            case MetadataRecord.SplitChanged(var id, var split) -> {
+                var topic = mutableTopic(id);
+                check(split.to() <= topic.partitions().size(), "a split has children that do not exist");
+                topic.set(split).ifPresent(replaced -> hashSum -= ImageHash.ofSplit(id, replaced));
+                hashSum += ImageHash.ofSplit(id, split);
             }
             case EpochsSkipped skipped -> changePartitions(skipped::applyTo);
             case Forked(var fork) -> {
@@ -292,9 +318,7 @@ final class ClusterImageBuilder {
     }
 
     private Collection<Topic> buildChangedTopics() {
-        return changedTopics.values().stream()
-                .map(topic -> new Topic(topic.name(), topic.id(), topic.partitions()))
-                .toList();
+        return changedTopics.values().stream().map(MutableTopic::build).toList();
     }
 
     private void createTopic(Uuid id, String name) {
@@ -307,7 +331,7 @@ final class ClusterImageBuilder {
         createdNames.put(name, id);
         remoteLogs.unlock(lock -> lock.topic().equals(id));
         hashSum += ImageHash.ofTopic(id, name);
-        changedTopics.put(id, new MutableTopic(id, name, new ArrayList<>()));
+        changedTopics.put(id, new MutableTopic(new Topic(name, id, List.of())));
     }
 
     private void checkNewName(String name) {
@@ -333,9 +357,10 @@ final class ClusterImageBuilder {
         var changed = changedTopics.remove(id);
         var existing = existingTopic(id);
         check(changed != null || existing.isPresent(), "there is no topic " + id);
-        var name = changed != null ? changed.name() : existing.orElseThrow().name();
-        var partitions =
-                changed != null ? changed.partitions() : existing.orElseThrow().partitions();
+        var last = changed != null ? changed.build() : existing.orElseThrow();
+        var name = last.name();
+        var partitions = last.partitions();
+        for (var split : last.splits().all()) hashSum -= ImageHash.ofSplit(id, split);
         for (int i = 0; i < partitions.size(); i++) removeFromTotals(id, i, partitions.get(i));
         hashSum -= ImageHash.ofTopic(id, name);
         createdNames.remove(name, id);
@@ -358,7 +383,7 @@ final class ClusterImageBuilder {
         var topic = changedTopics.get(id);
         if (topic == null) {
             var existing = existingTopic(id).orElseThrow(() -> new IllegalArgumentException("there is no topic " + id));
-            topic = new MutableTopic(id, existing.name(), new ArrayList<>(existing.partitions()));
+            topic = new MutableTopic(existing);
             changedTopics.put(id, topic);
         }
         return topic;

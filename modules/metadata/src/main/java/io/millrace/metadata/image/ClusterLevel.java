@@ -92,7 +92,10 @@ public enum ClusterLevel {
     /// read neither those records of the metadata nor such backups.
     /// Objects have the owners of their cluster files, which older releases cannot read either.
     /// Nodes tell whether a link has listed the topics of its source.
-    UNDO(23);
+    UNDO(23),
+
+    /// Topics grow in key order, and may declare their partitioner. Older releases cannot read a split.
+    SPLITS(24);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -119,7 +122,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = UNDO;
+    public static final ClusterLevel NEWEST = SPLITS;
 
     private final short number;
 

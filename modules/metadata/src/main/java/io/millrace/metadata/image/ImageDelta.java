@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /// created with its new one.
 ///
 /// @param created      new topics
-/// @param changed      topics with new or changed partitions
+/// @param changed      topics with new or changed partitions or splits
 /// @param deleted      deleted topics, in their last state
 /// @param createdViews new views
 /// @param deletedViews deleted views, also those that were deleted with their source
@@ -75,7 +75,8 @@ public record ImageDelta(
                     || !Objects.equals(
                             before.partitions().get(i), now.partitions().get(i))) partitions.add(i);
         }
-        if (!partitions.isEmpty()) changed.add(new ChangedTopic(before, now, List.copyOf(partitions)));
+        if (!partitions.isEmpty() || !before.splits().equals(now.splits()))
+            changed.add(new ChangedTopic(before, now, List.copyOf(partitions)));
     }
 
     private static Collection<ConfigResource> configs(ClusterImage earlier, ClusterImage later) {

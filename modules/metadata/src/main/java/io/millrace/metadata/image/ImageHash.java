@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
+import io.millrace.model.Split;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
@@ -23,6 +24,10 @@ final class ImageHash {
 
     static long ofTopic(Uuid id, String name) {
         return of(List.of(new TopicCreated(id, name)));
+    }
+
+    static long ofSplit(Uuid topic, Split split) {
+        return of(List.of(new MetadataRecord.SplitChanged(topic, split)));
     }
 
     static long ofPartition(Uuid topic, int index, PartitionState state) {

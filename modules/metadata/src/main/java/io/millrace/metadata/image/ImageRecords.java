@@ -70,6 +70,7 @@ final class ImageRecords {
                 records.add(
                         new PartitionCreated(topic.id(), i, topic.partitions().get(i)));
             }
+            for (var split : topic.splits().all()) records.add(new MetadataRecord.SplitChanged(topic.id(), split));
         });
         image.views().stream()
                 .sorted(Comparator.comparing(TopicView::name))

@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Client;
 import io.millrace.model.owner.OwnedObject;
@@ -48,6 +49,9 @@ public sealed interface MetadataRecord {
 
     /// A partition was added to a topic, in the order of partition numbers.
     record PartitionCreated(Uuid topic, int index, PartitionState state) implements MetadataRecord {}
+
+    /// A split was created or changed. Needs [ClusterLevel#SPLITS].
+    record SplitChanged(Uuid topic, Split split) implements MetadataRecord {}
 
     /// The state of a partition changed.
     record PartitionChanged(Uuid topic, int index, PartitionState state) implements MetadataRecord {}

@@ -38,6 +38,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.NodeRoles;
+import io.millrace.model.Split;
 import io.millrace.model.access.Client;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -50,7 +51,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 45;
+    private static final int LAST_TYPE = 46;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -324,6 +325,11 @@ public final class MetadataRecordCodec {
                 deletion.write(out);
                 yield 45;
             }
+            case MetadataRecord.SplitChanged(var topic, var split) -> {
+                out.uuid(topic);
+                out.bytes(split.toBytes());
+                yield 46;
+            }
             case MetadataRecord.OwnerSet(var object, var ownership) -> {
                 OwnerCodec.write(object, out);
                 out.optional(ownership, value -> OwnerCodec.write(value, out));
@@ -411,6 +417,7 @@ public final class MetadataRecordCodec {
             case 43 -> new MetadataRecord.OwnerSet(OwnerCodec.object(in), in.optional(() -> OwnerCodec.ownership(in)));
             case 44 -> new MetadataRecord.TopicLockSet(TopicLock.read(in), in.flag());
             case 45 -> new MetadataRecord.DeletionRecorded(Deletion.read(in));
+            case 46 -> new MetadataRecord.SplitChanged(in.uuid(), Split.read(in.bytes()));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.Splits;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -8,10 +9,16 @@ import org.apache.kafka.common.Uuid;
 ///
 /// @param id         random; a topic that is deleted and created again under the same name has another id
 /// @param partitions by partition number; never empty in an image
-public record Topic(String name, Uuid id, List<PartitionState> partitions) {
+/// @param splits     of its growths in key order
+public record Topic(String name, Uuid id, List<PartitionState> partitions, Splits splits) {
 
     public Topic {
         partitions = List.copyOf(partitions);
+    }
+
+    /// A topic that has never grown in key order.
+    public Topic(String name, Uuid id, List<PartitionState> partitions) {
+        this(name, id, partitions, Splits.NONE);
     }
 
     public Optional<PartitionState> partition(int index) {

@@ -14,7 +14,8 @@ public record TopicView(String name, Uuid id, Uuid source, HeaderFilter filter) 
 
     /// The view as a topic, with the partitions of its source.
     Topic asTopic(ClusterImage image) {
-        return new Topic(name, id, source(image).partitions());
+        var shown = source(image);
+        return new Topic(name, id, shown.partitions(), shown.splits());
     }
 
     /// The topic that has the records.

@@ -110,6 +110,7 @@ import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Seeds;
+import io.millrace.model.Split;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.AclFilter;
@@ -257,6 +258,10 @@ class ControllerCommandCodecTest {
             new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.CompleteRecovery(7),
             new UndoCommand.SetLocks(List.of(new TopicLock(ID, 1, ID, 2, true)), true),
+            new TopicCommand.ChangeSplit(
+                    Uuid.ONE_UUID, 7, Split.open(1, 2, 6, 99).with(Split.State.SEALED, 1L << 40)),
+            new CreatePartitions(
+                    List.of(new NewPartitions("a", 4, null, true), new NewPartitions("b", 3, null)), 1, false),
             new UndoCommand.RecordDeletions(List.of(new Deletion(
                     Deletion.Kind.TOPIC,
                     ID,

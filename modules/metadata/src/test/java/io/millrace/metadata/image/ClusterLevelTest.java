@@ -44,6 +44,7 @@ class ClusterLevelTest {
         assertEquals(21, ClusterLevel.DEMOTION.number());
         assertEquals(22, ClusterLevel.RECORDED_HISTORY.number());
         assertEquals(23, ClusterLevel.UNDO.number());
+        assertEquals(24, ClusterLevel.SPLITS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

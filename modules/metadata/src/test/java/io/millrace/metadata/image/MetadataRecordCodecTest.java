@@ -35,6 +35,7 @@ import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Seeds;
+import io.millrace.model.Split;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.Client;
@@ -197,6 +198,8 @@ class MetadataRecordCodecTest {
                     new MetadataRecord.TopicLockSet(new TopicLock(ID, 1, ID, 2, true), true),
                     "2c0124010203040506070811121314151617180201020304050607081112131415161718040101"),
             Map.entry(
+                    new MetadataRecord.SplitChanged(
+                            Uuid.ONE_UUID, new Split(1, 2, 6, Split.State.FINAL, 1L << 40, 5, 2, 99)),
                     new MetadataRecord.DeletionRecorded(new Deletion(
                             Deletion.Kind.TOPIC,
                             ID,
