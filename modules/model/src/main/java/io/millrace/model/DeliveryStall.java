@@ -25,7 +25,11 @@ public enum DeliveryStall {
             "The log of the leader names the error. To pass the records, reset the offsets of the group."),
     STATE(
             "its progress cannot be stored",
-            "Check that the partitions of __share_group_state have leaders and enough replicas in sync.");
+            "Check that the partitions of __share_group_state have leaders and enough replicas in sync."),
+    SPLIT(
+            "it waits for earlier records of the same keys, from before the topic grew",
+            "The wait ends when producers use the new partitions, and the group has finished the earlier records in the old"
+                    + " partitions. To give up the order of keys instead, set split.wait=false for the group.");
 
     private final String cause;
     private final String advice;

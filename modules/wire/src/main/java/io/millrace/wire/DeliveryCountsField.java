@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 
 /// The [DeliveryCounts] of share groups, as tagged fields of DescribeShareGroupOffsets. A request with the field
@@ -35,6 +37,22 @@ public final class DeliveryCountsField {
                         .setTopics(List.of(wanted))));
         request(request);
         return request;
+    }
+
+    /// Asks only whether the group has finished all records of a partition. For nodes.
+    public static DescribeShareGroupOffsetsRequestData finishedRequest(String group, String topic, int partition) {
+        var request = request(group, topic, List.of(partition));
+        PrivateTag.FINISHED.add(request.groups().getFirst());
+        return request;
+    }
+
+    /// The answer to a [#finishedRequest].
+    public static boolean isFinished(DescribeShareGroupOffsetsResponseData response, Uuid topicId) {
+        return response.groups().stream()
+                .flatMap(group -> group.topics().stream())
+                .filter(topic -> topic.topicId().equals(topicId))
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(PrivateTag.FINISHED::isIn);
     }
 
     /// Makes a request ask for the counts.

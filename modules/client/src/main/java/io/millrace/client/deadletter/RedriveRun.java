@@ -8,7 +8,6 @@ import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.LogRecord;
-import io.millrace.wire.Partitioner;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
@@ -99,7 +98,7 @@ public final class RedriveRun {
         var record = redrive.complete(candidate, source, candidate.isAtSource(source) ? reader.find(origin) : null);
         if (record == null) return;
         if (transactions == null) redrive.onSent(origin.topic(), candidate.place());
-        else transactions.add(route(record, source), outgoing(candidate, record));
+        else transactions.add(route(record, origin, source), outgoing(candidate, record));
     }
 
     private void fail(Redrive.Candidate candidate, Failure.Refused cause) {
@@ -110,10 +109,9 @@ public final class RedriveRun {
         return options.to() == RedriveOptions.Destination.GROUP;
     }
 
-    private RedriveTransactions.Route route(Redrive.SourceRecord record, RedriveSource source) {
-        int partition = record.partition();
-        var key = record.key();
-        if (partition < 0) partition = key == null ? 0 : Partitioner.MURMUR2.partitionOf(key, source.partitions());
+    private RedriveTransactions.Route route(
+            Redrive.SourceRecord record, DeadLetterOrigin origin, RedriveSource source) {
+        int partition = source.partitionOf(record.key(), record.partition(), origin.offset());
         return new RedriveTransactions.Route(
                 new Target(record.topic(), partition), source.addressees() != null, isForGroup());
     }

@@ -1,5 +1,10 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.model.Splits;
+import io.millrace.wire.Partitioner;
+import io.millrace.wire.SplitsField;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param formerId   its id in the cluster that a link has copied it from; else the same as `id`
 /// @param partitions 0 if it does not exist
+/// @param keys       where its keys belong
 /// @param obstacle   why dead letters that name it may be forged; null if forging them gains nothing
 /// @param addressees the share groups that can get dead letters back alone; null if the cluster takes no redriven
 ///                   batches, as before its upgrade
@@ -15,13 +21,31 @@ record RedriveSource(
         Uuid id,
         Uuid formerId,
         int partitions,
+        SplitsField keys,
         @Nullable String obstacle,
         @Nullable Set<String> addressees) {
 
-    static final RedriveSource MISSING = new RedriveSource(Uuid.ZERO_UUID, Uuid.ZERO_UUID, 0, null, null);
+    static final RedriveSource MISSING =
+            new RedriveSource(Uuid.ZERO_UUID, Uuid.ZERO_UUID, 0, new SplitsField(null, Splits.NONE), null, null);
 
     boolean exists() {
         return partitions > 0;
+    }
+
+    /// The partition to which a record goes back: its former partition, unless its key is known to belong elsewhere.
+    ///
+    /// @param former -1 if it is unknown, or does not exist any more
+    /// @param offset where the record was in that partition
+    int partitionOf(@Nullable ByteBuffer key, int former, long offset) {
+        if (key == null) return Math.max(former, 0);
+        if (keys.partitioner() != null || former < 0)
+            return Objects.requireNonNullElse(keys.partitioner(), Partitioner.MURMUR2)
+                    .partitionOf(key, partitions);
+        for (var split : keys.splits().of(former))
+            for (var partitioner : Partitioner.values())
+                if (!split.isPassedAt(offset) && partitioner.partitionOf(key, split.from()) == former)
+                    return partitioner.partitionOf(key, partitions);
+        return former;
     }
 
     /// Whether a dead letter is from an earlier topic of this name.

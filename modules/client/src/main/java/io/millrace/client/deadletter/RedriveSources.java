@@ -6,7 +6,9 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RedriveCheckField;
+import io.millrace.wire.SplitsField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,6 +53,7 @@ final class RedriveSources {
 
     private Optional<RedriveSource> ask(String name) throws IOException, InterruptedException {
         var request = RedriveCheckField.newRequest(deadLetterTopic, name);
+        PrivateTag.SPLITS.add(request);
         var response = kafka.send(Call.of(request).withVersion(RedriveCheckField.VERSION), TIMEOUT);
         var topic = response.topics().iterator().next();
         if (topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) return Optional.empty();
@@ -58,6 +61,7 @@ final class RedriveSources {
                 topic.topicId(),
                 RedriveCheckField.formerId(response).orElse(topic.topicId()),
                 topic.partitions().size(),
+                SplitsField.read(topic).orElse(RedriveSource.MISSING.keys()),
                 RedriveCheckField.obstacle(response).orElse(null),
                 RedriveCheckField.addressees(response).orElse(null)));
     }

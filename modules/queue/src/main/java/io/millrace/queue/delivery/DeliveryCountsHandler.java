@@ -4,14 +4,17 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.PrivateTag;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
@@ -56,10 +59,15 @@ public final class DeliveryCountsHandler
                     context.countError(Errors.INVALID_REQUEST).code()));
         var wanted = new LinkedHashMap<SharePartition, DescribeShareGroupOffsetsResponsePartition>();
         for (var topic : request.topics()) group.topics().add(prepare(context, request.groupId(), topic, wanted));
+        // unlike a count, that question decides where a new group begins
+        boolean asksIfFinished =
+                PrivateTag.FINISHED.isIn(request) && context.access().allowsInCluster(Operation.CLUSTER_ACTION);
         return states.summaries(context.shard(), wanted.keySet())
                 .flatMap(stored -> Promise.allOf(
                         wanted.entrySet(),
-                        entry -> count(context, entry.getKey(), stored.get(entry.getKey()), entry.getValue())))
+                        entry -> asksIfFinished
+                                ? markIfFinished(context, entry.getKey(), stored.get(entry.getKey()), entry.getValue())
+                                : count(context, entry.getKey(), stored.get(entry.getKey()), entry.getValue())))
                 .map(_ -> group);
     }
 
@@ -94,19 +102,34 @@ public final class DeliveryCountsHandler
             refuse(context, response, Errors.COORDINATOR_NOT_AVAILABLE);
             return Promise.completed(false);
         }
-        var shards = deliveries.shards();
-        var owner = shards.owner(context.image().sourceId(key.topicId()), key.partition());
-        return shards.call(
-                        owner,
-                        context.shard(),
-                        shard -> deliveries.of(shard).count(key, found),
-                        Optional::<DeliveryCounts>empty)
+        return askOwner(context, key, owner -> owner.count(key, found), Optional.<DeliveryCounts>empty())
                 .map(counts -> {
                     counts.ifPresentOrElse(
                             known -> DeliveryCountsField.write(known, response),
                             () -> refuse(context, response, Errors.NOT_LEADER_OR_FOLLOWER));
                     return counts.isPresent();
                 });
+    }
+
+    private Promise<Boolean> markIfFinished(
+            RequestContext context,
+            SharePartition key,
+            @Nullable SummaryResult stored,
+            DescribeShareGroupOffsetsResponsePartition response) {
+        if (!(stored instanceof SummaryResult.Found found)) return Promise.completed(false);
+        return askOwner(context, key, owner -> owner.hasFinished(key, found), false)
+                .map(isFinished -> {
+                    if (isFinished) PrivateTag.FINISHED.add(response);
+                    return isFinished;
+                });
+    }
+
+    /// @param unknown the result if the loop of the partition has ended
+    private <T> Promise<T> askOwner(
+            RequestContext context, SharePartition key, Function<PartitionDeliveries, Promise<T>> question, T unknown) {
+        var shards = deliveries.shards();
+        var owner = shards.owner(context.image().sourceId(key.topicId()), key.partition());
+        return shards.call(owner, context.shard(), shard -> question.apply(deliveries.of(shard)), () -> unknown);
     }
 
     private static void refuse(

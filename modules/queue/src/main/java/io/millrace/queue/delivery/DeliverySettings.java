@@ -22,6 +22,7 @@ import io.millrace.wire.FirstUse;
 /// @param ttlMs             `delivery.ttl.ms` of the topic
 /// @param holdsDelayed      whether the topic may have records from before its queue was created. The topic has not
 ///                          delayed them, so the delivery does
+/// @param waitsAtSplits     see [SplitWait]
 record DeliverySettings(
         DeliveryLimits limits,
         boolean isLockLimitStrict,
@@ -29,7 +30,8 @@ record DeliverySettings(
         String offsetReset,
         DeliveryOrder order,
         long ttlMs,
-        boolean holdsDelayed) {
+        boolean holdsDelayed,
+        boolean waitsAtSplits) {
 
     private static final String EARLIEST = "earliest";
 
@@ -49,15 +51,16 @@ record DeliverySettings(
         boolean holdsDelayed = ofTopic.isSet(TopicSettings.DELIVERY_DELAY.name())
                 ? isOfFirstUse && ofTopic.get(TopicSettings.DELIVERY_DELAY).equals("on")
                 : isQueue;
+        boolean byKey = own.get(GroupSettings.SHARE_ORDER).equals("key");
         return new DeliverySettings(
                 limits(own, server, group),
                 own.isSet(GroupSettings.SHARE_MAX_LOCKS.name()) || server.isSet(ShareGroupSettings.MAX_LOCKS.name()),
                 own.get(GroupSettings.SHARE_ISOLATION).equals("read_committed"),
                 beginsWithFirst ? EARLIEST : own.get(GroupSettings.SHARE_OFFSET_RESET),
-                new DeliveryOrder(
-                        own.get(GroupSettings.SHARE_ORDER).equals("key"), own.get(GroupSettings.SHARE_PRIORITY)),
+                new DeliveryOrder(byKey, own.get(GroupSettings.SHARE_PRIORITY)),
                 ofTopic.get(TopicSettings.DELIVERY_TTL).toMillis(),
-                holdsDelayed);
+                holdsDelayed,
+                byKey && own.get(GroupSettings.SPLIT_WAIT));
     }
 
     private static DeliveryLimits limits(ConfigValues own, ConfigValues server, String group) {

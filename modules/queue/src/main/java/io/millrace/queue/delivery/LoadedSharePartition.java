@@ -36,6 +36,15 @@ record LoadedSharePartition(
             ordered.expire(source.settings().limits(), source.context().clock().wallMs());
     }
 
+    /// Begins to finish the offsets before the first record that the group would get.
+    void skipGaps(DeliverySource source) {
+        endObsolete(source);
+        long next = lookahead.end();
+        if (next == records.startOffset() && next < source.endOffset()) {
+            var _ = lookahead.advance();
+        }
+    }
+
     void close(Errors code) {
         writer.close(code);
         check.close();

@@ -182,6 +182,14 @@ final class PartitionDeliveries {
         });
     }
 
+    /// See [PartitionDelivery#hasFinished]; false if this node does not lead the partition.
+    Promise<Boolean> hasFinished(SharePartition key, SummaryResult.Found stored) {
+        return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS)
+                .map(found -> found instanceof Shard.LookupResult.Local(var partition)
+                        && partition.isLeader()
+                        && current(key, partition, stored).hasFinished());
+    }
+
     /// Counting must not decide where the group begins.
     private DeliveryCounts countForNewGroup(SharePartition key, Partition partition) {
         if (!settings().of(key.group(), partition.topic()).beginsWithFirstRecord()) return DeliveryCounts.NONE;

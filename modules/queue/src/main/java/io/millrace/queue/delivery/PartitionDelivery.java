@@ -35,6 +35,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private final WaitingFetches waiting;
     private final LockShares locks;
     private final StallMonitor stalls;
+    private final SplitWait splits;
 
     /// Null until the stored state is read.
     private @Nullable LoadedSharePartition state;
@@ -69,7 +70,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         this.onIdle = onIdle;
         this.waiting = new WaitingFetches(source, this::onPartitionChanged);
         this.locks = new LockShares(source);
-        this.stalls = new StallMonitor(source, loop.metrics());
+        this.splits = new SplitWait(source, this::onFree);
+        this.stalls = new StallMonitor(source, splits, loop.metrics());
     }
 
     SharePartition key() {
@@ -104,7 +106,9 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (state == null) load();
         else if (mustCheck) checkState(state);
         var known = state;
-        if (known != null && !isReading && !members.isUnchecked(session)) return read(known, request);
+        if (splits.isWaiting() && hasAvailable()) splits.check();
+        if (known != null && !isReading && !members.isUnchecked(session) && !splits.isInFirstCheck())
+            return read(known, request);
         wasBusy |= isReading;
         // a lease may not wait for records, and must not be told that there are none
         return session.lease() == null || refusal != Errors.NONE
@@ -116,6 +120,10 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private Promise<AcquireResult> read(LoadedSharePartition known, AcquireRequest request) {
         // without contact to the quorum, another node may deliver the same records
         if (!source.partition().hasAllCommittedRecords()) return Promise.completed(AcquireResult.NOTHING);
+        if (splits.isWaiting()) {
+            retryAfter(splits.retryDelayNs());
+            return Promise.completed(AcquireResult.NOTHING);
+        }
         var lease = request.session().lease();
         if (lease != null && lease.isProbe()) return Promise.completed(probe());
         if (lease == null)
@@ -321,6 +329,17 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
             onChanged();
             return Optional.of(counts);
         });
+    }
+
+    /// Whether the stored state has reached the end of the log. No member may be fetching, so this also reads the
+    /// state, and finishes the next offsets that have no record for the group.
+    boolean hasFinished() {
+        keepUntilMs = context.nowMs() + KEEP_MS;
+        if (state == null) load();
+        if (state == null || refusal != Errors.NONE) return false;
+        state.skipGaps(source);
+        passChangesOn();
+        return state.writer().isIdle() && source.endsBy(state.records().startOffset());
     }
 
     /// Whether the state in memory is older than a reset of the group's offsets.

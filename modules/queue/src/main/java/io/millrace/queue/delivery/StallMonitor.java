@@ -16,6 +16,7 @@ final class StallMonitor {
     private static final long PATIENCE_MS = 5_000;
 
     private final DeliverySource source;
+    private final SplitWait splits;
     private final DeliveryMetrics metrics;
 
     /// What holds the group up at the moment, and since when nothing was delivered meanwhile.
@@ -29,8 +30,9 @@ final class StallMonitor {
 
     private boolean isAtOpenTransaction;
 
-    StallMonitor(DeliverySource source, DeliveryMetrics metrics) {
+    StallMonitor(DeliverySource source, SplitWait splits, DeliveryMetrics metrics) {
         this.source = source;
+        this.splits = splits;
         this.metrics = metrics;
     }
 
@@ -67,6 +69,7 @@ final class StallMonitor {
         long firstNew = records.firstNewOffset();
         if (isUnreadable) return DeliveryStall.UNREADABLE;
         if (firstNew >= partition.highWatermark()) return null;
+        if (splits.isHolding()) return DeliveryStall.SPLIT;
         if (records.freeLocks(limits) <= 0) return DeliveryStall.LOCKS;
         boolean hasOpenTransaction = partition.lastStableOffset() < partition.highWatermark();
         if (isAtOpenTransaction && hasOpenTransaction) return DeliveryStall.OPEN_TRANSACTION;

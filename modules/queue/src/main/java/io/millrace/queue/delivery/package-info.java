@@ -9,7 +9,7 @@
 /// ([WaitingShareFetch], [ShareAcknowledgements]).
 ///
 /// [Lookahead] reads the backlog for keys and priorities. [BacklogCount] and [StallMonitor] tell operators what
-/// waits, and why.
+/// waits, and why. [SplitWait] keeps keys in order when a topic grows.
 @NullMarked
 package io.millrace.queue.delivery;
 

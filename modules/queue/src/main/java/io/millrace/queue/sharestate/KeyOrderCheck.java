@@ -48,6 +48,8 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
     public Promise<Optional<String>> checkPartitions(Shard caller, String name, int count) {
         var topic = caller.image().topic(name).orElse(null);
         if (topic == null || count <= topic.partitions().size()) return Promise.completed(Optional.empty());
+        long multiple = (long) Math.ceilDiv(count, topic.partitions().size())
+                * topic.partitions().size();
         return readers(caller, topic).flatMap(readers -> {
             if (readers.isEmpty()) return Promise.completed(Optional.empty());
             // delayed records first: a record that becomes due meanwhile is counted with the others
@@ -55,7 +57,10 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
                     .flatMap(hasNone -> hasNone
                             ? all(readers.stream().map(reader -> hasFinished(caller, reader)))
                             : Promise.completed(false))
-                    .map(isSafe -> refusal(isSafe, "more partitions", "unfinished or delayed"));
+                    .map(isSafe -> refusal(isSafe, "more partitions", "unfinished or delayed")
+                            .map(reason -> reason
+                                    + ". To keep it while producers go on, grow to a multiple: millrace topic alter %s --partitions %d --keep-order"
+                                            .formatted(name, multiple)));
         });
     }
 

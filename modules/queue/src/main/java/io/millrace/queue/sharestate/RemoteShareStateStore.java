@@ -2,12 +2,17 @@ package io.millrace.queue.sharestate;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
+import io.millrace.rpc.BrokerClient;
+import io.millrace.wire.DeliveryCountsField;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Function;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Reads and writes the state of share groups with Kafka's requests to their share coordinators.
@@ -15,6 +20,9 @@ final class RemoteShareStateStore implements ShareStateStore {
 
     /// How often a reset is tried again because another request has reset the state at the same time.
     private static final int MAX_RESETS = 5;
+
+    /// Leaders ask coordinators before they answer, so these requests need a channel of their own.
+    private static final int LEADER_CHANNEL = 200_001;
 
     private final Function<Shard, ShareStateClient> clients;
 
@@ -65,6 +73,20 @@ final class RemoteShareStateStore implements ShareStateStore {
     @Override
     public Promise<Map<SharePartition, SummaryResult>> summaries(Shard caller, Collection<SharePartition> partitions) {
         return ShareStateSummaries.read(clients.apply(caller), partitions);
+    }
+
+    @Override
+    public Promise<Boolean> hasFinished(Shard caller, SharePartition partition) {
+        var topic = caller.image().readableTopic(partition.topicId());
+        var led = topic.flatMap(found -> found.partition(partition.partition())).filter(PartitionState::hasLeader);
+        if (led.isEmpty()) return Promise.completed(false);
+        var request = DeliveryCountsField.finishedRequest(
+                partition.group(), topic.orElseThrow().name(), partition.partition());
+        return clients.apply(caller)
+                .send(led.get().leader(), LEADER_CHANNEL, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, request)
+                .map(outcome ->
+                        outcome instanceof BrokerClient.Outcome.Response(DescribeShareGroupOffsetsResponseData response)
+                                && DeliveryCountsField.isFinished(response, partition.topicId()));
     }
 
     @Override

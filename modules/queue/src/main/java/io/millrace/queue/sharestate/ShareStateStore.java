@@ -87,6 +87,10 @@ public interface ShareStateStore {
     /// partition.
     Promise<Map<SharePartition, SummaryResult>> summaries(Shard caller, Collection<SharePartition> partitions);
 
+    /// Asks the leader of the partition whether the stored state has reached the end of the log; false without an
+    /// answer. The leader also finishes the next offsets that have no record for the group.
+    Promise<Boolean> hasFinished(Shard caller, SharePartition partition);
+
     /// Reads the whole state in the epoch of its last leader, so it fences nobody.
     default Promise<ReadResult> inspect(Shard caller, SharePartition partition) {
         return summaries(caller, List.of(partition)).flatMap(results -> {

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The stored states of share groups in memory. Reads and writes complete at once, unless a test holds them.
@@ -30,6 +31,9 @@ final class InMemoryShareStates implements ShareStateStore {
 
     /// Whether reads wait for [#completeReads].
     boolean isHoldingReads;
+
+    /// Stands for the leaders of partitions.
+    Function<SharePartition, Promise<Boolean>> leaders = _ -> Promise.completed(false);
 
     /// The result of further requests.
     Errors refusal = Errors.NONE;
@@ -122,6 +126,11 @@ final class InMemoryShareStates implements ShareStateStore {
                             state.lastLock()));
         }
         return Promise.completed(summaries);
+    }
+
+    @Override
+    public Promise<Boolean> hasFinished(Shard caller, SharePartition partition) {
+        return leaders.apply(partition);
     }
 
     @Override

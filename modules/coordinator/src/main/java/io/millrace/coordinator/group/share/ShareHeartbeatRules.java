@@ -1,5 +1,7 @@
 package io.millrace.coordinator.group.share;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.GroupSettings;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.ConsumerGroupMember;
 import io.millrace.coordinator.group.state.Group;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides ShareGroupHeartbeat requests, by which members of a share group join, stay and leave. Also removes members
 /// whose session has timed out.
 public final class ShareHeartbeatRules {
+
+    private static final int ORDERED_HEARTBEAT_MS = 1_000;
 
     private ShareHeartbeatRules() {}
 
@@ -104,10 +108,20 @@ public final class ShareHeartbeatRules {
         boolean isFull = heartbeat.topics() != null;
         boolean isReassigned = !partitions(before).equals(partitions(after));
         var assignment = isFull || isReassigned ? partitions(after) : null;
-        int intervalMs = update.times().heartbeatIntervalMs();
+        int intervalMs = heartbeatIntervalMs(update);
         int epoch = after.currentAssignment().epoch();
         update.reply(heartbeat.token(), new HeartbeatAccepted(after.id(), epoch, intervalMs, assignment));
         return null;
+    }
+
+    /// Members learn of new partitions only by heartbeats, and keys that have moved there wait meanwhile.
+    private static int heartbeatIntervalMs(ShareGroupUpdate update) {
+        int intervalMs = update.times().heartbeatIntervalMs();
+        var settings = ConfigValues.of(update.cluster().settings(update.group().id()));
+        return settings.get(GroupSettings.SHARE_ORDER).equals("key")
+                        && !settings.isSet(GroupSettings.SHARE_HEARTBEAT_MS.name())
+                ? Math.min(intervalMs, ORDERED_HEARTBEAT_MS)
+                : intervalMs;
     }
 
     private static PartitionSet partitions(ShareGroupMember member) {
