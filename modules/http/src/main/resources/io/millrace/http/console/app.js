@@ -131,12 +131,12 @@ function showSession(hasLogins = false) {
   const name = userName();
   const session = document.getElementById('session');
   if (!name) {
-    replace(session, hasLogins && h('button', {type: 'button', click: () => askForLogin('', true)}, 'Log in'));
+    replace(session, hasLogins && h('button', {click: () => askForLogin('', true)}, 'Log in'));
     return;
   }
   replace(session, [
     h('span', null, name),
-    h('button', {type: 'button', click: leave}, 'Log out'),
+    h('button', {click: leave}, 'Log out'),
   ]);
 }
 

@@ -9,7 +9,7 @@ import {problemText} from './problem.js';
 /// Buttons that show their progress and outcome in `place`.
 export function backupButtons(place, signal) {
   const button = (text, action) => {
-    const element = h('button', {type: 'button', hidden: true, click: async () => {
+    const element = h('button', {hidden: true, click: async () => {
       element.disabled = true;
       try {
         await action(place, signal);

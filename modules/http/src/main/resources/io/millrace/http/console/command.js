@@ -13,7 +13,7 @@ export function command(text) {
 }
 
 export function copyButton(text, name = 'Copy') {
-  return h('button', {type: 'button', class: 'small', click: () => copy(text)}, name);
+  return h('button', {class: 'small', click: () => copy(text)}, name);
 }
 
 async function copy(text) {

@@ -16,8 +16,8 @@ const MAX_SHOWN = 100;
 export function deadLettersTab(content, {name, signal, refresh}) {
   let topic = null;
   const toolbar = h('div', {class: 'toolbar', hidden: true},
-    h('button', {type: 'button', class: 'primary', click: () => redrive(name, refresh)}, 'Redrive'),
-    h('button', {type: 'button', click: () => purge(topic, refresh)}, 'Purge dead letters'));
+    h('button', {class: 'primary', click: () => redrive(name, refresh)}, 'Redrive'),
+    h('button', {click: () => purge(topic, refresh)}, 'Purge dead letters'));
   const status = h('p', {class: 'status', role: 'status'});
   const place = ({message}) => `${message.partition}:${message.offset}`;
   const table = new Table({
@@ -25,13 +25,13 @@ export function deadLettersTab(content, {name, signal, refresh}) {
     key: letter => `${place(letter)}/${letter.message.timestamp}`,
     empty: 'No dead letters.',
     columns: [
-      {name: 'Time', sort: letter => letter.message.timestamp, cell: letter => time(letter.message.timestamp)},
+      {name: 'Time', sort: letter => letter.message.timestamp, format: time},
       {name: 'State', sort: letter => letter.state ?? '', cell: letter => h('span', {class: letter.state === 'waiting' ? 'badge warn' : 'badge'}, letter.state ?? '?')},
       {name: 'Reason', sort: letter => letter.reason ?? '', cell: letter => (letter.reason ?? '').slice(0, 200)},
-      {name: 'Deliveries', number: true, wide: true, sort: letter => letter.deliveries, cell: letter => count(letter.deliveries)},
+      {name: 'Deliveries', number: true, wide: true, sort: letter => letter.deliveries, format: count},
       {name: 'Key', wide: true, cell: ({message}) => line(message.key, message.key_encoding)},
       {name: 'Value', cell: ({message}) => line(message.value, message.encoding)},
-      {name: 'Details', cell: letter => h('button', {type: 'button', class: 'small', click: () => read(letter)}, 'Read')},
+      {name: 'Details', cell: letter => h('button', {class: 'small', click: () => read(letter)}, 'Read')},
     ],
   });
   const read = letter => openDialog({

@@ -21,7 +21,7 @@ export function delayedTab(content, {signal, refresh}) {
     key: message => message.place,
     empty: 'No delayed messages wait.',
     columns: [
-      {name: 'Due', sort: message => message.due, cell: message => time(message.due)},
+      {name: 'Due', sort: message => message.due, format: time},
       {name: 'Topic', wide: true, cell: message => message.topic},
       {name: 'Key', cell: message => message.omitted ? '' : line(message.key, message.key_encoding)},
       {name: 'Value', cell: message => message.omitted ? h('i', null, 'too large to show') : line(message.value, message.encoding)},
@@ -37,7 +37,7 @@ export function delayedTab(content, {signal, refresh}) {
     replace(status, pages.map(page => page.problem ? h('div', {class: 'error'}, problemText(page.problem))
       : page.next && h('p', null, `These are the first that are due in ${page.topic}. More wait behind them.`)));
     replace(toolbar, pages.filter(page => page.messages.length).map(({topic}) =>
-      h('button', {type: 'button', 'data-topic': topic, click: () => purge(topic, refresh)}, topics.length > 1 ? `Purge those of ${topic}` : 'Purge delayed messages')));
+      h('button', {'data-topic': topic, click: () => purge(topic, refresh)}, topics.length > 1 ? `Purge those of ${topic}` : 'Purge delayed messages')));
   };
 }
 

@@ -4,6 +4,7 @@
 /// are null, undefined or false are left out. Children may be nested arrays; empty ones are left out.
 export function h(tag, attributes, ...children) {
   const element = document.createElement(tag);
+  if (tag === 'button') element.type = 'button'; // submits no form unless it says so
   setAttributes(element, attributes);
   add(element, children);
   return element;

@@ -28,11 +28,11 @@ export async function show(container, {parts, signal, fail}) {
     empty: 'The group has committed no offsets.',
     columns: [
       {name: 'Topic', sort: offset => offset.topic, cell: offset => h('a', {href: link(offset.topic)}, offset.topic)},
-      {name: 'Partition', number: true, sort: offset => offset.partition, cell: offset => offset.partition},
-      {name: 'Next to read', number: true, wide: true, sort: offset => offset.offset, cell: offset => count(offset.offset)},
-      {name: 'End', number: true, wide: true, sort: offset => offset.high_watermark, cell: offset => count(offset.high_watermark)},
-      {name: 'Lag', number: true, sort: offset => offset.lag, cell: offset => count(offset.lag)},
-      {name: 'Behind', number: true, sort: offset => offset.lag_seconds, cell: offset => duration(offset.lag_seconds)},
+      {name: 'Partition', number: true, sort: offset => offset.partition},
+      {name: 'Next to read', number: true, wide: true, sort: offset => offset.offset, format: count},
+      {name: 'End', number: true, wide: true, sort: offset => offset.high_watermark, format: count},
+      {name: 'Lag', number: true, sort: offset => offset.lag, format: count},
+      {name: 'Behind', number: true, sort: offset => offset.lag_seconds, format: duration},
       {name: 'Member', wide: true, sort: offset => reader(offset)?.client_id ?? '', cell: offset => reader(offset)?.client_id ?? '–'},
     ],
   });
@@ -64,8 +64,8 @@ export async function show(container, {parts, signal, fail}) {
     h('p', {class: 'path'}, h('a', {href: '#/groups'}, 'Consumer groups')),
     h('div', {class: 'title'}, h('h1', null, name), summary), stalls,
     h('div', {class: 'toolbar'}, diagnosis.button,
-      h('button', {type: 'button', click: () => reset(name, offsets, members, refresh)}, 'Reset offsets'),
-      h('button', {type: 'button', class: 'dangerous', click: () => remove(name, isQueue, members)}, 'Delete the group')),
+      h('button', {click: () => reset(name, offsets, members, refresh)}, 'Reset offsets'),
+      h('button', {class: 'dangerous', click: () => remove(name, isQueue, members)}, 'Delete the group')),
     diagnosis.answer, partitions.element, h('h2', null, 'Members'), people.element);
   await every(5, signal, refresh, fail);
 }

@@ -23,7 +23,7 @@ export async function show(container, {signal, fail}) {
     empty: 'No consumer groups. They appear when a client reads as a member of one.',
     columns: [
       {name: 'Group', sort: group => group.group_id, cell: groupName},
-      {name: 'State', sort: group => group.state, cell: group => stateBadge(group.state)},
+      {name: 'State', sort: group => group.state, format: stateBadge},
       {name: 'Topics', wide: true, cell: group => lags.get(group.group_id)?.topics.join(', ') ?? '–'},
       {name: 'Lag', number: true, sort: group => lags.get(group.group_id)?.records, cell: group => count(lags.get(group.group_id)?.records)},
       {name: 'Behind', number: true, sort: group => lags.get(group.group_id)?.seconds, cell: group => age(lags.get(group.group_id))},

@@ -8,7 +8,7 @@ const COLOURS = {copying: 'good', forwarding: 'good', promoted: '', writable: ''
 
 export const words = name => name.replaceAll('_', ' ');
 export const badge = state => h('span', {class: `badge ${COLOURS[state] ?? 'warn'}`}, words(state));
-export const button = (text, click, kind) => h('button', {type: 'button', class: kind, click}, text);
+export const button = (text, click, kind) => h('button', {class: kind, click}, text);
 export const patterns = text => text.split(/[\s,]+/).filter(Boolean);
 
 /// What a check of a link has found.
@@ -28,7 +28,7 @@ export const lagInMessages = lag('lag_records', count);
 export const lagInTime = lag('lag_ms', ms => duration(ms / 1000));
 
 export const STATE_COLUMNS = [
-  {name: 'State', sort: row => row.state, cell: row => badge(row.state)},
+  {name: 'State', sort: row => row.state, format: badge},
   {name: 'Lag', number: true, sort: row => row.lag_records ?? Number.MAX_VALUE, cell: lagInMessages},
   {name: 'Behind', number: true, wide: true, sort: row => row.lag_ms ?? Number.MAX_VALUE, cell: lagInTime},
 ];

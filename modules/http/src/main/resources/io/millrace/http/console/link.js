@@ -24,7 +24,7 @@ export async function show(container, {parts: [, name], signal, fail}) {
     columns: [
       {name: 'Topic', sort: mirror => mirror.topic, cell: mirror =>
         h('span', null, topicLink(mirror.topic), mirror.saved_topic && h('small', null, 'removed messages are in ', topicLink(mirror.saved_topic)))},
-      {name: 'Partitions', number: true, wide: true, sort: mirror => mirror.partitions.length, cell: mirror => count(mirror.partitions.length)},
+      {name: 'Partitions', number: true, wide: true, sort: mirror => mirror.partitions.length, format: count},
       ...STATE_COLUMNS,
     ],
   });

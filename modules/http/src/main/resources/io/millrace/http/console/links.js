@@ -14,8 +14,8 @@ export async function show(container, {signal, fail}) {
     empty: 'No links. A link copies topics from another cluster, with their offsets.',
     columns: [
       {name: 'Link', sort: link => link.name, cell: title},
-      {name: 'From', wide: true, sort: link => link.from, cell: link => link.from},
-      {name: 'Topics', number: true, wide: true, sort: link => link.mirror_count, cell: link => count(link.mirror_count)},
+      {name: 'From', wide: true, sort: link => link.from},
+      {name: 'Topics', number: true, wide: true, sort: link => link.mirror_count, format: count},
       ...STATE_COLUMNS,
     ],
   });

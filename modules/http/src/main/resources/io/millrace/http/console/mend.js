@@ -43,7 +43,7 @@ const MENDS = [
 export function mendButton(text) {
   for (const mend of MENDS) {
     const found = mend.command.exec(text || '');
-    if (found) return h('button', {type: 'button', class: 'small', click: () => ask(mend, found[1])}, mend.name);
+    if (found) return h('button', {class: 'small', click: () => ask(mend, found[1])}, mend.name);
   }
   return null;
 }

@@ -48,17 +48,17 @@ export async function showMessages(content, topic, {query, signal}) {
         h('label', null, 'Order', h('select', {name: 'order'},
           h('option', {value: ''}, query.get('from_offset') ? 'from the offset on' : 'newest first'),
           h('option', {value: 'oldest', selected: query.get('order') === 'oldest'}, 'oldest first'))))));
-  const live = h('button', {type: 'button', 'aria-pressed': 'false', click: () => toggleLive()}, 'Live');
+  const live = h('button', {'aria-pressed': 'false', click: () => toggleLive()}, 'Live');
   const list = h('ol', {class: 'messages', 'aria-label': 'Messages'});
   const status = h('p', {class: 'status', role: 'status'});
-  const more = h('button', {type: 'button', hidden: true, click: () => search()}, 'More');
-  const stop = h('button', {type: 'button', hidden: true, click: () => running.abort()}, 'Stop');
+  const more = h('button', {hidden: true, click: () => search()}, 'More');
+  const stop = h('button', {hidden: true, click: () => running.abort()}, 'Stop');
   const shown = [];
   content.append(form,
     h('div', {class: 'toolbar'}, live,
-      h('button', {type: 'button', click: () => produce(topic, null, () => live.getAttribute('aria-pressed') === 'true' || restart())}, 'Write a message'),
-      h('button', {type: 'button', class: 'wide', click: () => download(`${topic}.csv`, 'text/csv;charset=utf-8', toCsv(shown))}, 'Save as CSV'),
-      h('button', {type: 'button', class: 'wide', click: () => download(`${topic}.jsonl`, 'application/x-ndjson', toLines(shown))}, 'Save as JSON')),
+      h('button', {click: () => produce(topic, null, () => live.getAttribute('aria-pressed') === 'true' || restart())}, 'Write a message'),
+      h('button', {class: 'wide', click: () => download(`${topic}.csv`, 'text/csv;charset=utf-8', toCsv(shown))}, 'Save as CSV'),
+      h('button', {class: 'wide', click: () => download(`${topic}.jsonl`, 'application/x-ndjson', toLines(shown))}, 'Save as JSON')),
     status, headings(), list, h('div', {class: 'toolbar'}, more, stop));
 
   form.addEventListener('submit', event => {
@@ -216,7 +216,7 @@ function headings() {
 /// A message in one line; a click shows all of it.
 function row(topic, message) {
   const details = h('div', {class: 'details', hidden: true});
-  const button = h('button', {type: 'button', class: 'message', 'aria-expanded': 'false', click: () => {
+  const button = h('button', {class: 'message', 'aria-expanded': 'false', click: () => {
     const isOpen = button.getAttribute('aria-expanded') !== 'true';
     button.setAttribute('aria-expanded', String(isOpen));
     details.hidden = !isOpen;
@@ -271,13 +271,13 @@ export function all(topic, message) {
       h('dt', null, 'Key'), h('dd', {class: 'text'}, key === null ? h('i', null, 'none') : withoutControls(key)),
       headers.map(([name, one]) => [h('dt', null, name), h('dd', {class: 'text'}, one ?? h('i', null, 'none'))])),
     value,
-    text !== null && text.length > MAX_SHOWN && h('button', {type: 'button', click: event => {
+    text !== null && text.length > MAX_SHOWN && h('button', {click: event => {
       value.replaceChildren(text);
       event.target.remove();
     }}, `Show all ${count(text.length)} characters`),
     h('div', {class: 'toolbar'},
       text !== null && copyButton(contents, isBinary ? 'Copy as base64' : 'Copy the value'),
-      h('button', {type: 'button', class: 'small', click: () => produce(topic, message)}, 'Write again')),
+      h('button', {class: 'small', click: () => produce(topic, message)}, 'Write again')),
   ].filter(Boolean);
 }
 

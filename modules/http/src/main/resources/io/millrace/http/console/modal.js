@@ -10,7 +10,7 @@ export function openModal({title, content, action, submit, dangerous = false, cl
   const form = h('form', {method: 'dialog'},
     h('h2', {id: 'dialog-title'}, title), content, error,
     h('div', {class: 'actions'},
-      closable && h('button', {type: 'button', click: () => dialog.close()}, 'Cancel'), button));
+      closable && h('button', {click: () => dialog.close()}, 'Cancel'), button));
   const dialog = h('dialog', {'aria-labelledby': 'dialog-title'}, form);
   form.addEventListener('submit', async event => {
     event.preventDefault();

@@ -14,7 +14,7 @@ export function showMoves(container, topic, {signal, fail}) {
     empty: 'No partition is moving to another node.',
     columns: [
       {name: 'Topic', sort: move => move.topic, cell: move => h('a', {href: link(move.topic, 'partitions')}, move.topic)},
-      {name: 'Partition', number: true, sort: move => move.partition, cell: move => move.partition},
+      {name: 'Partition', number: true, sort: move => move.partition},
       {name: 'From', cell: move => nodes(move.removing)},
       {name: 'To', cell: move => nodes(move.adding)},
       {name: 'Copied', number: true, sort: move => move.copied_percent, cell: ({copied_percent: percent}) =>

@@ -26,8 +26,8 @@ export async function show(container, {signal, fail}) {
       {name: 'Address', wide: true, sort: node => node.host, cell: node => `${node.host}:${node.port}`},
       {name: 'Rack', wide: true, sort: node => node.rack ?? '', cell: node => node.rack || '–'},
       {name: 'Version', wide: true, sort: node => node.version ?? '', cell: node => node.commit ? `${node.version} (${node.commit})` : node.version ?? '–'},
-      {name: 'Leads', number: true, sort: node => node.leaders, cell: node => count(node.leaders)},
-      {name: 'Holds', number: true, wide: true, sort: node => node.replicas, cell: node => count(node.replicas)},
+      {name: 'Leads', number: true, sort: node => node.leaders, format: count},
+      {name: 'Holds', number: true, wide: true, sort: node => node.replicas, format: count},
       {name: 'Disk', cell: node => node.disks.length ? node.disks.map(disk) : '–'},
     ],
   });
@@ -38,7 +38,7 @@ export async function show(container, {signal, fail}) {
     columns: [
       {name: 'Node', sort: replica => replica.node, cell: replica => `node ${replica.node}`},
       {name: 'Role', sort: replica => replica.role, cell: replica => h('span', {class: replica.role === 'controller' ? 'badge good' : 'badge'}, replica.role)},
-      {name: 'Lag', number: true, sort: replica => replica.lag, cell: replica => count(replica.lag)},
+      {name: 'Lag', number: true, sort: replica => replica.lag, format: count},
       {name: 'Last fetch', number: true, sort: replica => replica.seconds_since_fetch, cell: replica => replica.role === 'controller' || replica.seconds_since_fetch === null ? '–' : `${duration(replica.seconds_since_fetch)} ago`},
     ],
   });

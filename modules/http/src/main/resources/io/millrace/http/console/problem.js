@@ -18,7 +18,7 @@ function grantButton(text) {
   const right = missingRight(text);
   if (!right) return null;
   const user = userName();
-  const button = h('button', {type: 'button', class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');
+  const button = h('button', {class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');
   if (!administrators.has(user)) {
     administrators.set(user, false);
     get('acls').then(() => {

@@ -27,7 +27,7 @@ export async function produce(topic, message, onWritten = () => {}) {
       field('Key', h('input', {name: 'key', value: message?.key ?? '', autocomplete: 'off'}), 'Messages with the same key are in the same partition. Empty for none.'),
       field('Value', value),
       h('div', {class: 'toolbar'},
-        h('button', {type: 'button', class: 'small', click: () => { value.value = prettyJson(value.value); }}, 'Indent JSON'),
+        h('button', {class: 'small', click: () => { value.value = prettyJson(value.value); }}, 'Indent JSON'),
         h('label', null, h('input', {type: 'checkbox', name: 'none', checked: message !== null && message.value === null}), ' No value: deletes the key in a compacted topic')),
       schemas,
       h('div', {class: 'pair'},

@@ -57,16 +57,16 @@ function overviewTab(content, {name, refresh}) {
     key: each => `${each.topic}/${each.partition}`,
     empty: 'The queue reads no topic that you may see.',
     columns: [
-      {name: 'Topic', sort: each => each.topic, cell: each => each.topic},
-      {name: 'Partition', number: true, sort: each => each.partition, cell: each => each.partition},
+      {name: 'Topic', sort: each => each.topic},
+      {name: 'Partition', number: true, sort: each => each.partition},
       ...['ready', 'in_flight', 'retrying'].map(state => ({name: STATES[state], number: true, sort: each => each[state], cell: each => figure(each[state])})),
       {name: 'Oldest', number: true, wide: true, sort: each => each.oldest_age_ms, cell: oldest},
     ],
   });
   content.append(
     h('div', {class: 'toolbar'},
-      h('button', {type: 'button', click: () => purge(name, refresh)}, 'Purge the queue'),
-      h('button', {type: 'button', class: 'dangerous', click: () => remove(name)}, 'Delete the queue')),
+      h('button', {click: () => purge(name, refresh)}, 'Purge the queue'),
+      h('button', {class: 'dangerous', click: () => remove(name)}, 'Delete the queue')),
     h('h2', null, 'Settings'), settings, h('h2', null, 'Workers'), workers.element, h('h2', null, 'Partitions'), partitions.element);
   return queue => {
     replace(settings, Object.entries(describe(queue)).map(([title, text]) => [h('dt', null, title), h('dd', null, text ?? figure(null))]));

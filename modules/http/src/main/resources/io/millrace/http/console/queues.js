@@ -25,13 +25,13 @@ export async function show(container, {signal, fail}) {
       ...Object.entries(STATES).map(([state, name]) =>
         ({name, number: true, wide: state === 'retrying' || state === 'delayed', sort: queue => queue[state], cell: queue => figure(queue[state])})),
       {name: 'Oldest', number: true, sort: queue => queue.oldest_age_ms, cell: oldest},
-      {name: 'Workers', number: true, wide: true, sort: queue => queue.worker_count, cell: queue => figure(queue.worker_count)},
+      {name: 'Workers', number: true, wide: true, sort: queue => queue.worker_count, format: figure},
     ],
   });
   const update = () => table.update(queues.filter(queue => queue.name.toLowerCase().includes(search.value.trim().toLowerCase())));
   search.addEventListener('input', update);
   container.append(
-    h('div', {class: 'title'}, h('h1', null, 'Queues'), h('button', {type: 'button', class: 'primary', click: createQueue}, 'Create a queue')),
+    h('div', {class: 'title'}, h('h1', null, 'Queues'), h('button', {class: 'primary', click: createQueue}, 'Create a queue')),
     missing, h('div', {class: 'filters'}, search), table.element);
   const load = async selection => {
     const listing = await get('queues', selection, signal);

@@ -22,7 +22,7 @@ export function register(subject, schema, onRegistered) {
       field('Type', h('select', {name: 'type'}, ['AVRO', 'PROTOBUF', 'JSON'].map(type =>
         h('option', {value: type, selected: type === (schema?.schemaType || 'AVRO')}, type)))),
       field('Schema', text),
-      schema && h('button', {type: 'button', click: async () => {
+      schema && h('button', {click: async () => {
         try {
           const answer = await send('POST', path`/compatibility/subjects/${subject}/versions/latest`,
             {query: {verbose: true}, body: body(Object.fromEntries(new FormData(dialog.querySelector('form'))))});

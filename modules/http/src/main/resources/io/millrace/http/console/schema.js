@@ -31,8 +31,8 @@ export async function show(container, {parts, query, signal, fail}) {
       h('dl', null, entry('Type', [typeOf(schema)]), entry('Id', [schema.id]), entry('Compatibility', [config.compatibilityLevel]),
         entry('Refers to', referencesOf(schema).map(versionLink))),
       h('div', {class: 'toolbar'}, versions.length > 1 && comparisons(subject, version, versions, other?.version),
-        h('button', {type: 'button', click: () => register(subject, schema, refresh)}, 'New version'),
-        h('button', {type: 'button', click: () => setLevel(subject, config.compatibilityLevel, refresh)}, 'Change the compatibility'),
+        h('button', {click: () => register(subject, schema, refresh)}, 'New version'),
+        h('button', {click: () => setLevel(subject, config.compatibilityLevel, refresh)}, 'Change the compatibility'),
         copyButton(schema.schema)),
       other ? changes([other, schema].sort((a, b) => a.version - b.version)) : h('pre', {tabindex: 0}, prettyJson(schema.schema)));
     replace(users, h('h2', null, 'Used by'), await usersOf(schema, signal));

@@ -29,15 +29,15 @@ export async function show(container, {signal, fail}) {
     columns: [
       {name: 'Subject', sort: schema => schema.subject, cell: schema => h('a', {href: subjectLink(schema.subject)}, schema.subject)},
       {name: 'Type', sort: typeOf, cell: schema => h('span', {class: 'badge'}, typeOf(schema))},
-      {name: 'Version', number: true, sort: schema => schema.version, cell: schema => schema.version},
-      {name: 'Id', number: true, wide: true, sort: schema => schema.id, cell: schema => schema.id},
+      {name: 'Version', number: true, sort: schema => schema.version},
+      {name: 'Id', number: true, wide: true, sort: schema => schema.id},
       {name: 'Used by', cell: users},
     ],
   });
   const update = () => table.update(schemas.filter(schema => schema.subject.toLowerCase().includes(search.value.trim().toLowerCase())));
   search.addEventListener('input', update);
   container.append(h('div', {class: 'title'}, h('h1', null, 'Schemas'),
-    h('button', {type: 'button', class: 'primary', click: () => register('', null, subject => { location.hash = subjectLink(subject); })}, 'Register a schema')),
+    h('button', {class: 'primary', click: () => register('', null, subject => { location.hash = subjectLink(subject); })}, 'Register a schema')),
   h('div', {class: 'filters'}, search), table.element);
   await every(30, signal, async () => {
     [schemas, topics] = await Promise.all([latestVersions(signal), topicNames(signal)]);

@@ -10,7 +10,7 @@ export function signOnButton() {
   const place = h('div');
   const error = h('div', {class: 'error', role: 'alert'});
   const fail = problem => replace(error, problemText(problem));
-  const button = h('button', {type: 'button', class: 'primary', click: () => start().catch(fail)}, 'Log in with single sign-on');
+  const button = h('button', {class: 'primary', click: () => start().catch(fail)}, 'Log in with single sign-on');
   sendOnce('GET', '/sso/status').then(() => place.append(button, error, h('p', null, 'Or with a password:')), problem => {
     if (problem.status !== 404) replace(place, problemText(problem));
   });

@@ -13,7 +13,7 @@ const MAX_FINDINGS = 1000;
 export async function show(container, {signal, fail}) {
   const summary = h('div');
   const verification = h('div', {role: 'status'});
-  const button = h('button', {type: 'button', hidden: true, click: () => verify(button, verification, signal)}, 'Verify the store');
+  const button = h('button', {hidden: true, click: () => verify(button, verification, signal)}, 'Verify the store');
   const buttons = [...backupButtons(verification, signal), button];
   const size = (name, field) => ({name, number: true, sort: topic => topic[field], cell: topic => bytes(topic[field])});
   const table = new Table({
@@ -22,11 +22,11 @@ export async function show(container, {signal, fail}) {
     empty: 'No topics.',
     columns: [
       {name: 'Topic', sort: topic => topic.name, cell: topic => h('a', {href: `#/topics/${encodeURIComponent(topic.name)}`}, topic.name)},
-      {name: 'Tiering', sort: topic => topic.tiering, cell: topic => topic.tiering},
+      {name: 'Tiering', sort: topic => topic.tiering},
       size('Local', 'local_bytes'),
       size('In the store', 'remote_bytes'),
-      {name: 'Objects', number: true, wide: true, sort: topic => topic.objects, cell: topic => count(topic.objects)},
-      {name: 'To upload', number: true, wide: true, sort: topic => topic.pending_messages, cell: topic => count(topic.pending_messages)},
+      {name: 'Objects', number: true, wide: true, sort: topic => topic.objects, format: count},
+      {name: 'To upload', number: true, wide: true, sort: topic => topic.pending_messages, format: count},
       {name: 'Waiting', number: true, wide: true, sort: topic => topic.upload_lag_ms,
         cell: topic => topic.upload_lag_ms < 1000 ? '–' : duration(topic.upload_lag_ms / 1000)},
     ],

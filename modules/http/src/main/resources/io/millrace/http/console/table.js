@@ -7,6 +7,7 @@ import {count} from './format.js';
 export const PAGE_ROWS = 100;
 
 /// @param columns [{name, cell: row => text or element, sort: row => number or text, number: true, wide: true}];
+///                without `cell`, a column shows the value of `sort`, through `format` if it has that;
 ///                `wide` ones are left out on a phone. There, the first column has a line of its own, unless it is a number
 /// @param key     row => text that identifies it
 /// @param onTurn  called when the user has turned the page or changed the order, so that other rows are `visible`
@@ -20,13 +21,13 @@ export class Table {
     this.visible = [];
     this.page = 0;
     this.onTurn = onTurn;
-    this.previous = h('button', {type: 'button', class: 'small', click: () => this.turnTo(this.page - 1)}, 'Previous');
-    this.next = h('button', {type: 'button', class: 'small', click: () => this.turnTo(this.page + 1)}, 'Next');
+    this.previous = h('button', {class: 'small', click: () => this.turnTo(this.page - 1)}, 'Previous');
+    this.next = h('button', {class: 'small', click: () => this.turnTo(this.page + 1)}, 'Next');
     this.range = h('span', {role: 'status'});
     this.pager = h('div', {class: 'pager'}, this.previous, this.range, this.next);
     this.elements = new Map();
     this.headers = columns.map((column, i) => h('th', {scope: 'col', class: classes(column)},
-      column.sort ? h('button', {type: 'button', class: 'sort', click: () => this.sort(i)}, column.name) : column.name));
+      column.sort ? h('button', {class: 'sort', click: () => this.sort(i)}, column.name) : column.name));
     this.body = h('tbody');
     this.empty = h('p', {class: 'empty', hidden: true}, empty);
     this.element = h('div', {class: columns[0].number ? 'table' : 'table stacked'},
@@ -68,7 +69,7 @@ export class Table {
     for (const row of this.visible) {
       const key = this.key(row);
       const element = this.elements.get(key) || h('tr', null, this.columns.map(column => h('td', {class: classes(column), 'data-name': column.name})));
-      this.columns.forEach((column, i) => fill(element.children[i], column.cell(row)));
+      this.columns.forEach((column, i) => fill(element.children[i], cellOf(column, row)));
       elements.set(key, element);
     }
     for (const [key, element] of this.elements) if (!elements.has(key)) element.remove();
@@ -89,6 +90,10 @@ export class Table {
     const sign = this.descending ? -1 : 1;
     return [...this.rows].sort((a, b) => sign * compare(sort(a), sort(b)));
   }
+}
+
+function cellOf({cell, sort, format = value => value}, row) {
+  return cell ? cell(row) : format(sort(row));
 }
 
 function classes(column) {

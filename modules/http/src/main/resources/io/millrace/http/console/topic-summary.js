@@ -62,7 +62,7 @@ export class TopicSummary {
     return [
       !isExact && 'at most ', plural(messages, 'message'),
       partitions < this.topic.num_partitions && ` in ${plural(partitions, 'available partition')}`,
-      this.count.hasUncounted() && [' ', h('button', {type: 'button', class: 'small', title: 'Reads the whole topic', disabled: this.count.isRunning, click: countAll},
+      this.count.hasUncounted() && [' ', h('button', {class: 'small', title: 'Reads the whole topic', disabled: this.count.isRunning, click: countAll},
         this.count.isRunning ? 'Counting' : 'Count')],
     ];
   }

@@ -52,10 +52,10 @@ async function showConsumers(content, name, {signal, fail}) {
     empty: 'No group that you may see reads this topic, or has offsets in it.',
     columns: [
       {name: 'Group', sort: group => group.group_id, cell: groupName},
-      {name: 'State', sort: group => group.state, cell: group => stateBadge(group.state)},
-      {name: 'Members', number: true, sort: group => group.member_count, cell: group => count(group.member_count)},
-      {name: 'Lag', number: true, sort: group => group.lag, cell: group => count(group.lag)},
-      {name: 'Behind', number: true, sort: group => group.lag_seconds, cell: group => duration(group.lag_seconds)},
+      {name: 'State', sort: group => group.state, format: stateBadge},
+      {name: 'Members', number: true, sort: group => group.member_count, format: count},
+      {name: 'Lag', number: true, sort: group => group.lag, format: count},
+      {name: 'Behind', number: true, sort: group => group.lag_seconds, format: duration},
     ],
   });
   const incomplete = h('p', {class: 'problem', hidden: true}, 'Not all groups have answered in time, so some may be missing.');
@@ -74,15 +74,15 @@ async function showPartitions(content, name, summary, context) {
     key: partition => String(partition.partition),
     empty: 'No partitions',
     columns: [
-      {name: 'Partition', number: true, sort: partition => partition.partition, cell: partition => partition.partition},
+      {name: 'Partition', number: true, sort: partition => partition.partition},
       {name: 'Leader', number: true, sort: partition => partition.leader ?? -1,
         cell: partition => partition.leader === null ? h('span', {class: 'badge bad'}, 'none') : `node ${partition.leader}`},
       {name: 'Replicas on nodes', cell: partition => partition.replicas.map(node => partition.isr.includes(node)
         ? h('span', {class: 'badge'}, node) : h('span', {class: 'badge warn'}, `${node}: not in sync`))},
-      {name: 'First offset', number: true, wide: true, sort: partition => partition.earliest_offset, cell: partition => count(partition.earliest_offset)},
-      {name: 'Next offset', number: true, wide: true, sort: partition => partition.latest_offset, cell: partition => count(partition.latest_offset)},
+      {name: 'First offset', number: true, wide: true, sort: partition => partition.earliest_offset, format: count},
+      {name: 'Next offset', number: true, wide: true, sort: partition => partition.latest_offset, format: count},
       {name: 'Messages', number: true, sort: messages, cell: partition => [summary.count.of(partition)?.isExact === false && '≤ ', count(messages(partition))]},
-      {name: 'Size', number: true, wide: true, sort: partition => partition.size_bytes, cell: partition => bytes(partition.size_bytes)},
+      {name: 'Size', number: true, wide: true, sort: partition => partition.size_bytes, format: bytes},
     ],
   });
   content.append(table.element);
@@ -103,7 +103,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
         cell: setting => [h('code', null, setting.name), h('small', null, setting.documentation)]},
       {name: 'Value', cell: setting => h('code', null, setting.value ?? 'secret')},
       {name: 'Set for', wide: true, cell: setting => setting.source === 'topic' ? h('span', {class: 'badge'}, 'this topic') : setting.source},
-      {name: '', cell: setting => h('button', {type: 'button', class: 'small', 'aria-label': `Change ${setting.name}`,
+      {name: '', cell: setting => h('button', {class: 'small', 'aria-label': `Change ${setting.name}`,
         click: () => change(settings.find(one => one.name === setting.name))}, 'Change')},
     ],
   });
@@ -173,8 +173,8 @@ async function showSettings(content, name, summary, {signal, fail}) {
   search.addEventListener('input', update);
   content.append(
     h('div', {class: 'filters'}, search,
-      h('button', {type: 'button', click: addPartitions}, 'Add partitions'),
-      h('button', {type: 'button', class: 'dangerous', click: remove}, 'Delete the topic')),
+      h('button', {click: addPartitions}, 'Add partitions'),
+      h('button', {class: 'dangerous', click: remove}, 'Delete the topic')),
     table.element);
   await every(15, signal, refresh, fail);
 }

@@ -29,8 +29,8 @@ export async function show(container, {query, signal, fail}) {
     empty: 'No topics. Create one, or write a message to one with a client.',
     columns: [
       {name: 'Name', sort: topic => topic.name, cell: topic => [h('a', {href: link(topic.name)}, topic.name), ' ', state(topic)]},
-      {name: 'Partitions', number: true, sort: topic => topic.num_partitions, cell: topic => count(topic.num_partitions)},
-      {name: 'Replicas', number: true, wide: true, sort: topic => topic.replication_factor, cell: topic => count(topic.replication_factor)},
+      {name: 'Partitions', number: true, sort: topic => topic.num_partitions, format: count},
+      {name: 'Replicas', number: true, wide: true, sort: topic => topic.replication_factor, format: count},
       {name: 'Size', number: true, sort: topic => sizes.get(topic.name), cell: topic => bytes(sizes.get(topic.name))},
       {name: 'In', number: true, sort: topic => rates?.[topic.name]?.in ?? 0, cell: topic => perSecond(rates, topic.name, 'in')},
       {name: 'Out', number: true, wide: true, sort: topic => rates?.[topic.name]?.out ?? 0, cell: topic => perSecond(rates, topic.name, 'out')},
@@ -51,7 +51,7 @@ export async function show(container, {query, signal, fail}) {
   };
   for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
   container.append(
-    h('div', {class: 'title'}, h('h1', null, 'Topics'), h('button', {type: 'button', class: 'primary', click: createTopic}, 'Create a topic')),
+    h('div', {class: 'title'}, h('h1', null, 'Topics'), h('button', {class: 'primary', click: createTopic}, 'Create a topic')),
     h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal topics')),
     table.element, hint);
   await every(5, signal, async () => {

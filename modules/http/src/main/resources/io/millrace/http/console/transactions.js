@@ -16,7 +16,7 @@ export async function show(container, {signal, fail}) {
     sortBy: 2,
     descending: true,
     columns: [
-      {name: 'Transactional id', sort: transaction => transaction.transactional_id, cell: transaction => transaction.transactional_id},
+      {name: 'Transactional id', sort: transaction => transaction.transactional_id},
       {name: 'State', sort: transaction => transaction.state, cell: ({state, age_ms: age}) =>
         h('span', {class: age === null ? 'badge' : 'badge good'}, state.replaceAll('_', ' '))},
       {name: 'Open for', number: true, sort: transaction => transaction.age_ms, cell: ({age_ms: age}) => age !== null && duration(age / 1000)},

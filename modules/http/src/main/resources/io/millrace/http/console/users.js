@@ -21,11 +21,11 @@ export async function show(container, {signal, fail}) {
     key: user => user.name,
     empty: 'No users with a password.',
     columns: [
-      {name: 'Name', sort: user => user.name, cell: user => user.name},
+      {name: 'Name', sort: user => user.name},
       {name: 'Logs in with', wide: true, cell: user => user.mechanisms.join(', ')},
       {name: '', cell: user => [
-        h('button', {type: 'button', class: 'small', 'aria-label': `Password of ${user.name}`, click: () => setPassword(user.name, refresh)}, 'Password'), ' ',
-        h('button', {type: 'button', class: 'small dangerous', 'aria-label': `Delete ${user.name}`, click: () => remove(user.name, refresh)}, 'Delete')]},
+        h('button', {class: 'small', 'aria-label': `Password of ${user.name}`, click: () => setPassword(user.name, refresh)}, 'Password'), ' ',
+        h('button', {class: 'small dangerous', 'aria-label': `Delete ${user.name}`, click: () => remove(user.name, refresh)}, 'Delete')]},
     ],
   });
   const rights = new Table({
@@ -33,13 +33,13 @@ export async function show(container, {signal, fail}) {
     key: acl => JSON.stringify(acl),
     empty: 'No permissions are set.',
     columns: [
-      {name: 'Who', sort: acl => acl.principal, cell: acl => acl.principal},
+      {name: 'Who', sort: acl => acl.principal},
       {name: '', cell: acl => h('span', {class: acl.permission === 'allow' ? 'badge good' : 'badge bad'}, acl.permission === 'allow' ? 'may' : 'may not')},
       {name: 'What', sort: acl => acl.operation, cell: acl => acl.operation.replaceAll('_', ' ')},
       {name: 'Where', sort: acl => acl.resource_type + acl.resource_name, cell: acl => [
         acl.resource_type.replaceAll('_', ' '), ' ', acl.resource_type !== 'cluster' && h('code', null, acl.resource_name + (acl.pattern_type === 'prefixed' ? '*' : ''))]},
       {name: 'From', wide: true, cell: acl => acl.host === '*' ? 'anywhere' : acl.host},
-      {name: '', cell: acl => h('button', {type: 'button', class: 'small', click: () => removeRight(acl, refresh)}, 'Remove')},
+      {name: '', cell: acl => h('button', {class: 'small', click: () => removeRight(acl, refresh)}, 'Remove')},
     ],
   });
   const notice = h('p', {class: 'summary'});
@@ -56,9 +56,9 @@ export async function show(container, {signal, fail}) {
     }
   };
   container.append(
-    h('div', {class: 'title'}, h('h1', null, 'Users'), h('button', {type: 'button', class: 'primary', click: () => setPassword('', refresh)}, 'Create a user')),
+    h('div', {class: 'title'}, h('h1', null, 'Users'), h('button', {class: 'primary', click: () => setPassword('', refresh)}, 'Create a user')),
     users.element,
-    h('div', {class: 'title'}, h('h2', null, 'Permissions'), h('button', {type: 'button', click: () => addRight(refresh)}, 'Add a permission')),
+    h('div', {class: 'title'}, h('h2', null, 'Permissions'), h('button', {click: () => addRight(refresh)}, 'Add a permission')),
     notice, rights.element);
   await every(15, signal, refresh, fail);
 }

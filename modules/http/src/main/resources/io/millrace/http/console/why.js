@@ -19,7 +19,7 @@ export function why(question, target, signal) {
       if (!signal.aborted) replace(answer, h('div', {class: 'error'}, problemText(error)));
     }
   };
-  return {button: h('button', {type: 'button', click: ask}, question), answer, ask};
+  return {button: h('button', {click: ask}, question), answer, ask};
 }
 
 function causeBox({summary, advice, command}) {
