@@ -244,7 +244,8 @@ public final class ApiTable {
         register(ApiKeys.DESCRIBE_LOG_DIRS, 1, 5, describeLogDirs);
         register(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, new AlterReplicaLogDirsHandler(shards));
         register(ApiKeys.SASL_AUTHENTICATE, 0, 2, SaslHandlers::authenticate);
-        var createPartitions = new CreatePartitionsHandler(quorum, barrier, keyOrder::checkPartitions);
+        var createPartitions = new CreatePartitionsHandler(
+                quorum, barrier, keyOrder::checkPartitions, groups.streamsInputs()::findObstacle);
         register(ApiKeys.CREATE_PARTITIONS, 0, 3, createPartitions);
         register(ApiKeys.CREATE_DELEGATION_TOKEN, 1, 3, tokenHandlers::create);
         register(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2, tokenHandlers::renew);

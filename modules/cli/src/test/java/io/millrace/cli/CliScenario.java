@@ -380,7 +380,7 @@ public final class CliScenario {
         assertTrue(altered.exits(ExitCode.OK).err().contains(said), altered.err());
         assertEquals(
                 "warning: if the records of " + name + " have keys, 50% of the keys move to another partition;"
-                        + " their new records can be read before their older records\n",
+                        + " their new records can be read before their older records, unless the topic grows with --keep-order or has partitions.keep.order=true\n",
                 run("topic", "alter", name, "--partitions", "2")
                         .exits(ExitCode.OK)
                         .err());

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -92,6 +93,7 @@ record BatchFormat<Q extends ApiMessage, I>(
         return objects != null
                 && objects.size() == 1
                 && (request.unknownTaggedFields().isEmpty()
+                        || PrivateTag.SPLITS.isIn(request)
                         || (request instanceof DescribeShareGroupOffsetsRequestData offsets
                                 && DeliveryCountsField.isRequested(offsets)));
     }

@@ -3,6 +3,7 @@ package io.millrace.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.acceptance.client.Payload;
+import io.millrace.cli.CliRun;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,9 +62,23 @@ class StreamsScenario {
                     assertCounts(cluster, writer.lines("ack").size());
                 }
             }
+            assertInputCannotBeSplit(cluster);
         } finally {
             TempDirectories.delete(state);
         }
+    }
+
+    /// First the assignor gives the application away, and without members its offsets.
+    private static void assertInputCannotBeSplit(Cluster cluster) {
+        cluster.awaitHealthy();
+        Await.Probe<Boolean> isRefused = () -> CliRun.at(
+                        cluster.bootstrap(), new byte[0], "topic", "alter", LINES, "--partitions", "4", "--keep-order")
+                .exits(1)
+                .err()
+                .contains("Kafka Streams application");
+        Await.until("the refusal", isRefused);
+        cluster.run("group", "remove-members", GROUP, "--all", "--yes");
+        Await.until("the refusal without members", isRefused);
     }
 
     private static void create(Cluster cluster) {

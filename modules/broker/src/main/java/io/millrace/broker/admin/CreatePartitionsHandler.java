@@ -37,19 +37,23 @@ public final class CreatePartitionsHandler
 
     private final Quorum quorum;
     private final Check keyOrder;
+    private final Check splitting;
     private final MetadataBarrier barrier;
 
-    public CreatePartitionsHandler(Quorum quorum, MetadataBarrier barrier, Check keyOrder) {
+    /// @param keyOrder  checks a growth that reorders keys
+    /// @param splitting checks a growth in key order
+    public CreatePartitionsHandler(Quorum quorum, MetadataBarrier barrier, Check keyOrder, Check splitting) {
         this.quorum = quorum;
         this.barrier = barrier;
         this.keyOrder = keyOrder;
+        this.splitting = splitting;
     }
 
     @Override
     public Promise<CreatePartitionsResponseData> handle(RequestContext context, CreatePartitionsRequestData request) {
         var checks = request.topics().stream()
                 .map(topic -> newPartitions(topic).keepsOrder(context.image())
-                        ? Promise.completed(Optional.<String>empty())
+                        ? splitting.findObstacle(context.shard(), topic.name(), topic.count())
                         : keyOrder.findObstacle(context.shard(), topic.name(), topic.count()))
                 .toList();
         return Promise.allOf(checks).flatMap(obstacles -> create(context, request, obstacles.iterator()));

@@ -94,6 +94,11 @@ public final class GroupCoordinator
         return history;
     }
 
+    /// Asks the coordinators of all nodes whether Kafka Streams reads a topic.
+    public StreamsInputCheck streamsInputs() {
+        return new StreamsInputCheck(clients::of);
+    }
+
     /// The ends of partitions, from which the lag of groups is computed.
     public PartitionEnds partitionEnds() {
         return new RemotePartitionEnds(clients::of, RemotePartitionEnds.LATEST);

@@ -5,7 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.client.Call;
-import io.millrace.client.cluster.ClusterFeatures;
+import io.millrace.client.config.ClusterFeatures;
 import io.millrace.client.security.Acls;
 import io.millrace.config.AccessSettings;
 import io.millrace.json.Json;

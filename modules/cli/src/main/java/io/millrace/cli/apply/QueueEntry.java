@@ -36,6 +36,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
             "name",
             "topic",
             "partitions",
+            "keep-order",
             "replicas",
             "config",
             "retries",
@@ -65,7 +66,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     static QueueEntry of(Entry entry) throws CommandException {
         entry.allow(FIELDS);
         var topic = TopicEntry.of(entry);
-        for (var field : List.of("partitions", "replicas", "config", "ttl", "delay"))
+        for (var field : List.of("partitions", "keep-order", "replicas", "config", "ttl", "delay"))
             if (entry.has("topic") && entry.has(field))
                 throw entry.invalid(
                         field, "%s belongs to topic %s and all its groups".formatted(field, entry.text("topic")));
@@ -109,7 +110,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         var creation = QueueCreation.plan(kafka, queue, earlier);
         var steps =
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
-        var settings = new TopicEntry(topic.entry(), topic.name(), null, null, own.config());
+        var settings = new TopicEntry(topic.entry(), topic.name(), null, false, null, own.config());
         return new Plan(steps, creation.warnings()).then(changesTopic ? settings.plan(kafka, existing) : Plan.of());
     }
 

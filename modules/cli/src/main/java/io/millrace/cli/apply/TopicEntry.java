@@ -30,10 +30,11 @@ record TopicEntry(
         Entry entry,
         String name,
         @Nullable Integer partitions,
+        boolean keepsOrder,
         @Nullable Integer replicas,
         SortedMap<String, String> config) {
 
-    static final List<String> FIELDS = List.of("name", "partitions", "replicas", "config");
+    static final List<String> FIELDS = List.of("name", "partitions", "keep-order", "replicas", "config");
 
     static final String CONSUMERS = TopicSettings.RETENTION_CONSUMERS.name();
     private static final int MAX_PARTITIONS = 1_000_000;
@@ -48,6 +49,7 @@ record TopicEntry(
                 entry,
                 entry.required("name"),
                 entry.count("partitions", MAX_PARTITIONS),
+                Boolean.TRUE.equals(entry.flag("keep-order")),
                 entry.count("replicas", Short.MAX_VALUE),
                 config);
     }
@@ -64,7 +66,7 @@ record TopicEntry(
         consumers.addAll(queues);
         var changed = new TreeMap<>(config);
         changed.put(CONSUMERS, String.join(",", consumers));
-        return new TopicEntry(entry, name, partitions, replicas, changed);
+        return new TopicEntry(entry, name, partitions, keepsOrder, replicas, changed);
     }
 
     Plan plan(RequestSender kafka, ExistingTopics existing) throws Exception {
@@ -77,7 +79,7 @@ record TopicEntry(
         changed.entrySet().removeIf(setting -> isSame(setting.getValue(), present.get(setting.getKey())));
         var newPartitions = Objects.equals(partitions, existing.partitions(name)) ? null : partitions;
         var newReplicas = Objects.equals(replicas, existing.replicas(name)) ? null : replicas;
-        return TopicChange.plan(kafka, new TopicSpec(name, newPartitions, newReplicas, changed));
+        return TopicChange.plan(kafka, new TopicSpec(name, newPartitions, newReplicas, changed), keepsOrder);
     }
 
     /// Resets the settings that the entry lacks.

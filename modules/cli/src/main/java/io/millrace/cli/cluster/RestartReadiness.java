@@ -2,11 +2,11 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CountFormat;
 import io.millrace.client.RequestSender;
-import io.millrace.client.cluster.ClusterFeatures;
 import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.client.config.ClusterFeatures;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import io.millrace.model.VoterCount;

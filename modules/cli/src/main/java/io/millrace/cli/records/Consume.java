@@ -18,6 +18,7 @@ import io.millrace.client.offset.TopicPosition;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.FieldFilter;
+import io.millrace.model.Splits;
 import io.millrace.model.access.Operation;
 import io.millrace.registry.Decoding;
 import io.millrace.registry.schema.RecordPart;
@@ -190,7 +191,14 @@ public final class Consume extends CliCommand {
             if (decoder != null) loop.decodeWith(decoder);
             if (field != null) loop.select(FieldFilter.parse(field).orElseThrow());
             var chosen = selectedPartitions(consumer);
-            if (admin != null) loop.restartWhen(new TopicIdentity(ClusterAdmin.kafka(admin), topic)::hasChanged);
+            if (admin != null) {
+                var identity = new TopicIdentity(ClusterAdmin.kafka(admin), topic);
+                loop.restartWhen(identity::hasChanged);
+                loop.readParentsFirst(identity::splits, partitions.isEmpty());
+            } else if (chosen.size() > 1) {
+                var splits = findSplits();
+                loop.readParentsFirst(() -> splits, false);
+            }
             return consumeTopic(consumer, chosen, stop, loop, begin, end);
         } catch (InconsistentGroupProtocolException | GroupIdNotFoundException e) {
             throw explainGroupType(e);
@@ -199,6 +207,12 @@ public final class Consume extends CliCommand {
             return ExitCode.INTERRUPTED;
         } catch (DamagedRecordException damage) {
             throw explainDamage(damage, properties);
+        }
+    }
+
+    private Splits findSplits() throws Exception {
+        try (var admin = connectionOptions.admin(context())) {
+            return new TopicIdentity(ClusterAdmin.kafka(admin), topic).splits();
         }
     }
 

@@ -4,16 +4,19 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.json.FieldFilter;
+import io.millrace.model.Splits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -60,9 +63,14 @@ final class ConsumeLoop {
     private final Map<TopicPartition, OffsetAndMetadata> committable = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
     private BooleanSupplier hasTopicChanged = () -> false;
+    private Supplier<Splits> splits = () -> Splits.NONE;
+    private boolean readsNewPartitions;
 
     /// Whether the positions are those of a deleted topic.
     private boolean arePositionsStale;
+
+    /// The partitions that are paused for their ancestors.
+    private final Set<TopicPartition> waiting = new HashSet<>();
 
     private long printed;
     private long lastCheckNs = System.nanoTime();
@@ -96,6 +104,14 @@ final class ConsumeLoop {
         hasTopicChanged = isRecreated;
     }
 
+    /// Without a group, begins a partition only after the earlier records of its keys.
+    ///
+    /// @param addsChildren whether to read the partitions of later growths too
+    void readParentsFirst(Supplier<Splits> ofTopic, boolean addsChildren) {
+        splits = ofTopic;
+        readsNewPartitions = addsChildren;
+    }
+
     /// Prints only the records whose decoded value matches.
     void select(FieldFilter field) {
         filter = field;
@@ -111,10 +127,35 @@ final class ConsumeLoop {
         boolean bounded = !end.isEmpty();
         if (bounded) pauseAtEnd();
         while (shouldContinue() && !(bounded && areAllAtEnd(begin.keySet()))) {
+            if (readsNewPartitions) assignChildren();
+            pauseChildren();
             poll();
             if (bounded) pauseAtEnd();
             else if (System.nanoTime() - lastCheckNs > CHECK_INTERVAL_NS && checkTopic())
-                consumer.seekToBeginning(begin.keySet());
+                consumer.seekToBeginning(consumer.assignment());
+        }
+    }
+
+    private void assignChildren() {
+        var all = new HashSet<>(consumer.assignment());
+        var topic = all.iterator().next().topic();
+        for (var growth : splits.get().growths())
+            for (int child = all.size(); child < growth.to(); child++) all.add(new TopicPartition(topic, child));
+        if (all.size() > consumer.assignment().size()) consumer.assign(all);
+    }
+
+    /// Pauses the partitions with an ancestor that is read too, and has reached neither its split nor its end.
+    private void pauseChildren() {
+        var assigned = consumer.assignment();
+        for (var partition : assigned) {
+            boolean waits = splits.get().before(partition.partition()).stream().anyMatch(split -> {
+                var parent = new TopicPartition(partition.topic(), split.parent());
+                if (!assigned.contains(parent)) return false;
+                long position = positionIfKnown(parent).orElse(0);
+                return !split.isPassedAt(position) && position < endOffsets.getOrDefault(parent, Long.MAX_VALUE);
+            });
+            if (waits && waiting.add(partition)) consumer.pause(List.of(partition));
+            if (!waits && waiting.remove(partition)) consumer.resume(List.of(partition));
         }
     }
 

@@ -171,7 +171,8 @@ public final class Produce extends CliCommand {
             var timeout = Duration.ofMillis(intValue(properties, "delivery.timeout.ms"))
                     .plus(GRACE_PERIOD);
             try (var _ = new InterruptHandler(() -> interrupt(sender), Duration.ZERO)) {
-                return sendAll(sender, input, parser, timeout);
+                var partitioner = new DeclaredPartitioner(producer, () -> connectionOptions.admin(context()));
+                return sendAll(sender, input, parser, partitioner, timeout);
             }
         }
     }
@@ -219,7 +220,12 @@ public final class Produce extends CliCommand {
         finish(sender, GRACE_PERIOD);
     }
 
-    private int sendAll(RecordSender sender, RecordSource input, RecordParser parser, Duration timeout)
+    private int sendAll(
+            RecordSender sender,
+            RecordSource input,
+            RecordParser parser,
+            DeclaredPartitioner partitioner,
+            Duration timeout)
             throws Exception {
         CommandException inputError = null;
         try {
@@ -231,7 +237,7 @@ public final class Produce extends CliCommand {
                     continue;
                 }
                 if (record == null) break;
-                sender.send(record);
+                sender.send(partitioner.place(record));
             }
         } catch (CommandException e) {
             inputError = e;

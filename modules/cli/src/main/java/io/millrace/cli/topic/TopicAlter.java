@@ -9,6 +9,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.topic.AddPartitions;
 import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.json.Json;
@@ -37,10 +38,11 @@ import picocli.CommandLine.Parameters;
             "",
             "Everything is checked before the first change.",
             "Adding partitions moves keys, but not their existing records; --dry-run says what share of the keys.",
+            "With --keep-order, it names the clients that the order cannot cover. See docs/partitions.md.",
             "New replicas are copied in the background. With --wait, the command returns when they are in sync;",
             "it then gives up after --timeout, here a day by default, but the copying goes on.",
             "JSON: {\"name\",\"partitions\":{\"from\",\"to\"} or null,\"replicas\":{\"from\",\"to\"} or null,",
-            "  \"set\":{},\"unset\":[]}"
+            "  \"keepOrder\",\"set\":{},\"unset\":[]}"
         })
 final class TopicAlter extends AdminCommand {
 
@@ -55,6 +57,11 @@ final class TopicAlter extends AdminCommand {
             paramLabel = "N",
             description = "New number of partitions; must be larger than the current one.")
     private @Nullable Integer partitions;
+
+    @Option(
+            names = "--keep-order",
+            description = "With --partitions, a multiple of the current number: groups get every key in order.")
+    private boolean keepsOrder;
 
     @Option(
             names = {"--replicas", "--replication-factor"},
@@ -79,6 +86,10 @@ final class TopicAlter extends AdminCommand {
 
     @Override
     public void validate() throws CommandException {
+        if (keepsOrder && partitions == null)
+            throw CommandException.usage(
+                    "--keep-order needs --partitions N",
+                    "for every later growth, use --config partitions.keep.order=true");
         if (partitions == null && replicas == null && settings.isEmpty() && unset.isEmpty()) {
             throw CommandException.usage(
                     "nothing to change", "use --partitions N, --replicas N, --config KEY=VALUE or --unset KEY");
@@ -102,11 +113,12 @@ final class TopicAlter extends AdminCommand {
         for (var setting : unset)
             if (config.put(setting, null) != null)
                 throw CommandException.failed(setting + " is both set and unset", null);
-        if (!dryRun.run(
-                this, TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config)), confirmation))
-            return ExitCode.OK;
+        var plan = TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config), keepsOrder);
+        if (!dryRun.run(this, plan, confirmation)) return ExitCode.OK;
         if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of()));
-        print(before, TopicQueries.replicationFactor(topic));
+        boolean isInOrder =
+                plan.steps().stream().anyMatch(step -> step instanceof AddPartitions growth && growth.keepsOrder());
+        print(before, TopicQueries.replicationFactor(topic), isInOrder);
         if (settings.containsKey(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)
                 || unset.contains(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)) {
             MinInSyncReplicasWarning.warning(admin(), topic, settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS))
@@ -140,19 +152,28 @@ final class TopicAlter extends AdminCommand {
                         Integer.valueOf(partition.replicas().size()).equals(replicas));
     }
 
-    private void print(int partitionsBefore, int replicasBefore) {
+    private void print(int partitionsBefore, int replicasBefore, boolean isInOrder) {
         if (json) {
             print(Json.object(
-                    "name", name,
-                    "partitions", change(partitionsBefore, partitions),
-                    "replicas", change(replicasBefore, replicas),
-                    "set", settings,
-                    "unset", unset));
+                    "name",
+                    name,
+                    "partitions",
+                    change(partitionsBefore, partitions),
+                    "replicas",
+                    change(replicasBefore, replicas),
+                    "keepOrder",
+                    isInOrder,
+                    "set",
+                    settings,
+                    "unset",
+                    unset));
             return;
         }
         settings.forEach((key, value) -> out().println(name + ": " + key + " = " + value));
         unset.forEach(key -> out().println(name + ": " + key + " is back to its default"));
-        if (partitions != null) out().println(name + ": partitions " + partitionsBefore + " -> " + partitions);
+        if (partitions != null)
+            out().println(name + ": partitions " + partitionsBefore + " -> " + partitions
+                    + (isInOrder ? ", in key order" : ""));
         if (replicas != null) out().println(name + ": replicas " + replicasBefore + " -> " + replicas);
     }
 

@@ -6,21 +6,25 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.FieldNames;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
+import io.millrace.client.topic.KeyLayout;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.json.Json;
+import io.millrace.model.Splits;
 import io.millrace.model.access.Operation;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.retention.HeldRecords;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,11 +41,13 @@ import picocli.CommandLine.Parameters;
             "",
             "SIZE: bytes on the leader's disk. A dash: the partition has no leader, or its leader does not respond.",
             "While partitions move to other nodes, a second table shows how far each is.",
+            "After a growth with --keep-order, a table shows where each old partition was split.",
             "With retention.consumers, a table shows which groups keep how many records from being deleted.",
             "Lists settings that differ from their defaults, and always the topic's durability.",
             "JSON: {\"name\",\"id\",\"internal\",\"owner\",\"sizeBytes\",",
             "  \"partitions\":[{\"partition\",\"leader\",\"replicas\",\"inSync\",\"earliest\",\"latest\",\"sizeBytes\"}],",
             "  \"moves\":[{\"partition\",\"adding\",\"removing\",\"copiedPercent\"}],",
+            "  \"splits\":[{\"partition\",\"from\",\"to\",\"state\",\"offset\",\"lateBatches\"}],",
             "  \"heldBy\":[{\"group\",\"records\"}],",
             "  \"configs\":[{\"name\",\"value\",\"source\"}]}"
         })
@@ -145,6 +151,7 @@ final class TopicDescribe extends AdminCommand {
                     row.sizeBytes() == null ? null : ByteSizeFormat.format(row.sizeBytes()));
         }
         print(table);
+        printSplits(KeyLayout.of(topic).splits());
         if (!moves.isEmpty()) {
             out().println("");
             var moving = new Table("PARTITION", "ADDING", "REMOVING", "COPIED");
@@ -167,6 +174,20 @@ final class TopicDescribe extends AdminCommand {
         var settings = new Table("CONFIG", "VALUE", "SOURCE");
         configs.forEach(entry -> settings.addRow(entry.name(), entry.value(), entry.source()));
         print(settings);
+    }
+
+    private void printSplits(Splits splits) {
+        if (splits.isEmpty()) return;
+        out().println("");
+        var table = new Table("GROWTH", "PARTITION", "SPLIT", "AT-OFFSET", "LATE-BATCHES");
+        for (var split : splits.all())
+            table.addRow(
+                    split.from() + " -> " + split.to(),
+                    split.parent(),
+                    split.state().name().toLowerCase(Locale.ROOT),
+                    split.isOpen() ? null : split.offset(),
+                    split.lateBatches());
+        print(table);
     }
 
     private void printJson(
@@ -206,6 +227,8 @@ final class TopicDescribe extends AdminCommand {
                                 "adding", move.adding(),
                                 "removing", move.removing(),
                                 "copiedPercent", move.copiedPercent())),
+                "splits",
+                KeyLayout.of(topic).splitsToJson(FieldNames.CAMEL_CASE),
                 "heldBy",
                 Json.array(held, group -> Json.object("group", group.group(), "records", group.count())),
                 "configs",

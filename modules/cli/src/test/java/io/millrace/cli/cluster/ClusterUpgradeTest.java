@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.client.cluster.ClusterFeatures.ClusterLevels;
+import io.millrace.client.config.ClusterFeatures.ClusterLevels;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -57,12 +57,16 @@ final class ActiveClients {
     }
 
     private static Cost cost(String subject, String use, List<ClientIdentity> clients) {
+        return new Cost(Kind.CLIENT, subject, use + names(clients), (long) clients.size());
+    }
+
+    /// Such as `shop (alice at 10.0.0.7) and 2 more`.
+    static String names(List<ClientIdentity> clients) {
         var rest = clients.size() > MAX_NAMED ? " and %d more".formatted(clients.size() - MAX_NAMED) : "";
-        var text = clients.stream()
+        return clients.stream()
                 .limit(MAX_NAMED)
                 .map(client -> "%s (%s at %s)"
                         .formatted(ClientIdentity.shortened(client.clientId()), client.user(), client.address()))
-                .collect(Collectors.joining(", ", use, rest));
-        return new Cost(Kind.CLIENT, subject, text, (long) clients.size());
+                .collect(Collectors.joining(", ", "", rest));
     }
 }

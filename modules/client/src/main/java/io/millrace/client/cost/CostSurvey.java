@@ -40,6 +40,7 @@ public final class CostSurvey {
     private final List<Cost> costs = new ArrayList<>();
     private final Set<String> usedTopics = new TreeSet<>();
     private final Set<String> deletedTopics = new TreeSet<>();
+    private final Set<String> grownTopics = new TreeSet<>();
     private final Set<String> newQueues = new TreeSet<>();
     private final Set<String> purgedOfDelayed = new TreeSet<>();
     private final Map<Cutoff, List<String>> cutoffs = new LinkedHashMap<>();
@@ -78,6 +79,7 @@ public final class CostSurvey {
                 removedConsumers.computeIfAbsent(topic, _ -> new TreeSet<>()).add(queue);
             case Effect.GroupDeleted(var group) ->
                 deletedOffsets.put(group, each -> !deletedTopics.contains(each.topic()));
+            case Effect.GrownInOrder(var topic) -> grownTopics.add(topic);
             case Effect.Known(var cost) -> costs.add(cost);
         }
     }
@@ -106,6 +108,7 @@ public final class CostSurvey {
         for (var topic : deletedTopics) if (!topics.isView(topic)) addCutoff(topic, Cutoff.Before.END);
         countRecords();
         countDelayedRecords();
+        costs.addAll(OrderLimits.of(kafka, grownTopics));
         costs.addAll(
                 ActiveClients.of(kafka, usedTopics, changed(ConfigResource.Type.GROUP), new Costs(costs).hasLoss()));
         return new Costs(costs);

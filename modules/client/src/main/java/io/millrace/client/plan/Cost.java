@@ -26,6 +26,8 @@ public record Cost(
         REPLICAS,
         /// `apply` prunes what another file of the same owner has declared.
         DECLARATION,
+        /// A growth in key order does not cover a client or a group.
+        ORDER,
         /// A setting that says which records stay gets another value.
         RETENTION,
         /// Any other setting gets another value.
@@ -36,12 +38,16 @@ public record Cost(
 
     /// A loss whose size is unknown is a loss, too.
     public boolean isLoss() {
-        return kind != Kind.RETENTION && kind != Kind.CHANGE && kind != Kind.CLIENT;
+        return kind != Kind.ORDER && kind != Kind.RETENTION && kind != Kind.CHANGE && kind != Kind.CLIENT;
     }
 
     /// Such as `loss: topic orders: 200 of 200 records are deleted`.
     public String line() {
-        var label = isLoss() ? "loss" : kind == Kind.CLIENT ? "in use" : "setting";
+        var label = switch (kind) {
+            case ORDER -> "order";
+            case CLIENT -> "in use";
+            default -> isLoss() ? "loss" : "setting";
+        };
         return "%s: %s: %s".formatted(label, subject, text);
     }
 

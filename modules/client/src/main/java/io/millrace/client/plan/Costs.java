@@ -22,7 +22,12 @@ public record Costs(List<Cost> all) {
 
     /// Whether nothing is lost, and topics keep records as before.
     public boolean areHarmless() {
-        return !hasLoss() && all.stream().noneMatch(cost -> cost.kind() == Cost.Kind.RETENTION);
+        return !hasLoss() && !has(Cost.Kind.RETENTION);
+    }
+
+    /// Whether there is a cost of this kind.
+    public boolean has(Cost.Kind kind) {
+        return all.stream().anyMatch(cost -> cost.kind() == kind);
     }
 
     /// A line for each cost, the losses first.

@@ -34,6 +34,9 @@ public sealed interface Effect {
     /// A queue leaves `retention.consumers` of a topic.
     record ConsumerRemoved(String topic, String queue) implements Effect {}
 
+    /// A topic gets more partitions, and its keys stay in order.
+    record GrownInOrder(String topic) implements Effect {}
+
     /// The group of a queue is created.
     record QueueCreated(String group) implements Effect {}
 

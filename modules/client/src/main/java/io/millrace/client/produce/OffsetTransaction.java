@@ -7,6 +7,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.read.StoredMessage;
+import io.millrace.client.topic.KeyLayout;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -61,11 +62,11 @@ public record OffsetTransaction(
     private Map<Target, List<NewMessage>> batches(RequestSender kafka) throws IOException, InterruptedException {
         var batches = new LinkedHashMap<Target, List<NewMessage>>();
         for (var entry : messages.entrySet()) {
-            int partitions =
-                    TopicMetadata.require(kafka, entry.getKey()).partitions().size();
+            var layout = KeyLayout.of(TopicMetadata.require(kafka, entry.getKey()));
+            int partitions = layout.partitions();
             int withoutKey = ThreadLocalRandom.current().nextInt(partitions);
             for (var message : entry.getValue()) {
-                int partition = TopicProducer.partitionOf(message, partitions, withoutKey);
+                int partition = TopicProducer.partitionOf(message, layout, withoutKey);
                 if (partition >= partitions)
                     throw new ClientException(new Failure.NoSuchPartition(entry.getKey(), partitions));
                 batches.computeIfAbsent(new Target(entry.getKey(), partition), _ -> new ArrayList<>())

@@ -6,11 +6,11 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.produce.IdempotentProducers.Partition;
 import io.millrace.client.produce.IdempotentProducers.Producer;
+import io.millrace.client.topic.KeyLayout;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
-import io.millrace.wire.Partitioner;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes messages to one topic, for one request of a user. A key has the same partition as with Kafka's clients.
+/// Writes messages to one topic, for one request of a user. Keys are placed by the topic's partitioner.
 ///
 /// With acks=all, the batches are those of idempotent producers. If the leader of a partition changes, they are sent to
 /// the next one, which recognizes what it has.
@@ -102,12 +102,13 @@ public final class TopicProducer {
     }
 
     private void addBatches(List<NewMessage> messages, Topic target) {
-        int partitions = target.partitions().size();
+        var layout = KeyLayout.of(kafka.image(), target);
+        int partitions = layout.partitions();
         int withoutKey = idempotencyKey == null
                 ? ThreadLocalRandom.current().nextInt(partitions)
                 : idempotencyKey.partition(partitions);
         for (int i = 0; i < messages.size(); i++) {
-            int partition = partitionOf(messages.get(i), partitions, withoutKey);
+            int partition = partitionOf(messages.get(i), layout, withoutKey);
             boolean exists = partition < partitions;
             if (exists)
                 batches.computeIfAbsent(partition, _ -> new MessageBatch(new Partition(target.id(), partition)))
@@ -116,10 +117,10 @@ public final class TopicProducer {
         }
     }
 
-    static int partitionOf(NewMessage message, int partitions, int withoutKey) {
+    static int partitionOf(NewMessage message, KeyLayout layout, int withoutKey) {
         if (message.partition() != null) return message.partition();
         var key = message.key();
-        return key == null ? withoutKey : Partitioner.MURMUR2.partitionOf(key, partitions);
+        return key == null ? withoutKey : layout.partitioner().partitionOf(key, layout.partitions());
     }
 
     private Producer producerOf(MessageBatch batch) {

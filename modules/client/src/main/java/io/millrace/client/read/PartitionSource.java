@@ -4,15 +4,18 @@ import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.Splits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Reads partitions from given offsets, without a consumer group.
+/// Reads partitions from given offsets, without a consumer group. After a growth in key order, a partition waits
+/// for those of its ancestors that are read too.
 public final class PartitionSource implements MessageSource {
 
     /// For how long a request waits for new leaders, whatever its timeout is. They are usually elected in less than
@@ -26,6 +29,9 @@ public final class PartitionSource implements MessageSource {
     private final TopicReader reader;
     private final Wakeup wakeup = new Wakeup();
 
+    /// The positions in the partitions that the reader has not begun.
+    private final Map<Integer, Long> waiting;
+
     /// @param positions the first offset to read, by partition
     public PartitionSource(KafkaSession kafka, String topic, Map<Integer, Long> positions, NewRecords newRecords) {
         this.kafka = kafka;
@@ -33,7 +39,7 @@ public final class PartitionSource implements MessageSource {
         this.topicId = kafka.image().readableTopic(topic).map(Topic::id).orElse(Uuid.ZERO_UUID);
         this.newRecords = newRecords;
         this.reader = new TopicReader(topic, false);
-        positions.forEach(reader::seek);
+        this.waiting = new TreeMap<>(positions);
     }
 
     @Override
@@ -42,6 +48,7 @@ public final class PartitionSource implements MessageSource {
         long deadlineNs = startNs + timeout.toNanos();
         long electionEndNs = startNs + MAX_ELECTION.toNanos();
         while (true) {
+            beginPartitions();
             var messages = reader.read(kafka, max);
             if (kafka.image()
                     .readableTopic(topic)
@@ -52,6 +59,7 @@ public final class PartitionSource implements MessageSource {
                         Optional.of("it was deleted and created again, so its offsets have another meaning"),
                         "topic " + topic);
             if (!messages.isEmpty()) return messages;
+            if (beginPartitions()) continue;
             boolean isComplete = reader.missing() == Errors.NONE;
             long nowNs = System.nanoTime();
             if (isComplete) electionEndNs = nowNs + MAX_ELECTION.toNanos();
@@ -61,14 +69,31 @@ public final class PartitionSource implements MessageSource {
                 if (isComplete) return messages;
                 throw ClientException.refused(reader.missing(), Optional.empty(), "topic " + topic);
             }
-            var pause = isComplete ? MAX_WAIT : RETRY;
+            var pause = isComplete && waiting.isEmpty() ? MAX_WAIT : RETRY;
             newRecords.await(kafka, topic, reader.endOffsets(), wakeup, left.compareTo(pause) < 0 ? left : pause);
         }
     }
 
+    /// Hands the reader the partitions that need not wait any more, and returns whether there are any.
+    private boolean beginPartitions() {
+        if (waiting.isEmpty()) return false;
+        var splits = kafka.image().readableTopic(topic).map(Topic::splits).orElse(Splits.NONE);
+        var positions = nextOffsets();
+        var ready = new TreeMap<>(waiting);
+        ready.keySet()
+                .removeIf(partition -> splits.before(partition).stream().anyMatch(split -> {
+                    var position = positions.get(split.parent());
+                    return position != null && !split.isPassedAt(position);
+                }));
+        ready.forEach(reader::seek);
+        return waiting.keySet().removeAll(ready.keySet());
+    }
+
     @Override
     public Map<Integer, Long> nextOffsets() {
-        return reader.positions();
+        var positions = reader.positions();
+        positions.putAll(waiting);
+        return positions;
     }
 
     @Override

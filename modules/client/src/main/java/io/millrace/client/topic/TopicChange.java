@@ -1,6 +1,5 @@
 package io.millrace.client.topic;
 
-import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.NodeRequests;
@@ -18,8 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /// Changes the settings of a topic, adds partitions, and changes the number of replicas.
@@ -28,25 +25,34 @@ public final class TopicChange {
     private TopicChange() {}
 
     /// Only a change of partitions or replicas needs the permission to describe the topic.
-    public static Plan plan(RequestSender kafka, TopicSpec wanted) throws IOException, InterruptedException {
+    ///
+    /// @param keepsOrder whether keys stay in order if the topic grows, even without `partitions.keep.order`
+    public static Plan plan(RequestSender kafka, TopicSpec wanted, boolean keepsOrder)
+            throws IOException, InterruptedException {
         requireKnownSettings(kafka, wanted);
-        if (wanted.partitions() == null && wanted.replicas() == null) return plan(wanted, 0);
+        if (wanted.partitions() == null && wanted.replicas() == null)
+            return plan(wanted, new AddPartitions(wanted.name(), 0, 0));
         var topic = TopicMetadata.require(kafka, wanted.name());
         if (wanted.replicas() != null) requireNodes(kafka, topic, wanted.replicas());
-        return plan(wanted, topic.partitions().size());
+        int from = topic.partitions().size();
+        int to = Objects.requireNonNullElse(wanted.partitions(), from);
+        return plan(
+                wanted,
+                to > from
+                        ? AddPartitions.of(kafka, wanted, from, to, keepsOrder)
+                        : new AddPartitions(wanted.name(), from, to));
     }
 
     /// Replicas are the last step: a topic gets no partitions while its replicas move.
-    static Plan plan(TopicSpec wanted, int partitions) {
+    static Plan plan(TopicSpec wanted, AddPartitions growth) {
         var steps = new ArrayList<Step>();
         var warnings = new ArrayList<String>();
         if (!wanted.config().isEmpty()) steps.add(ChangeSettings.ofTopic(wanted.name(), wanted.config()));
-        int count = Objects.requireNonNullElse(wanted.partitions(), partitions);
-        if (count != partitions) steps.add(new AddPartitions(wanted.name(), partitions, count));
-        if (count > partitions)
+        if (growth.to() != growth.from()) steps.add(growth);
+        if (growth.to() > growth.from() && !growth.keepsOrder())
             warnings.add(
-                    "if the records of %s have keys, %d%% of the keys move to another partition; their new records can be read before their older records"
-                            .formatted(wanted.name(), movedKeysPercent(partitions, count)));
+                    "if the records of %s have keys, %d%% of the keys move to another partition; their new records can be read before their older records, unless the topic grows with --keep-order or has partitions.keep.order=true"
+                            .formatted(wanted.name(), movedKeysPercent(growth.from(), growth.to())));
         if (wanted.replicas() != null)
             steps.add(ChangeSettings.ofTopic(
                     wanted.name(),
@@ -94,35 +100,6 @@ public final class TopicChange {
                         "%s cannot have %d replicas: there are nodes for %d"
                                 .formatted(topic.name(), replicas, nodes.size()),
                         "nodes that are down, cordoned or being emptied get none; see: millrace node list"));
-        }
-    }
-
-    /// Gives a topic more partitions.
-    public record AddPartitions(String topic, int from, int to) implements Step {
-
-        @Override
-        public String description() {
-            return "change topic %s: partitions %d -> %d".formatted(topic, from, to);
-        }
-
-        @Override
-        public void validate(RequestSender kafka) throws IOException, InterruptedException {
-            send(kafka, true);
-        }
-
-        @Override
-        public void run(RequestSender kafka) throws IOException, InterruptedException {
-            send(kafka, false);
-        }
-
-        private void send(RequestSender kafka, boolean validateOnly) throws IOException, InterruptedException {
-            var request = new CreatePartitionsRequestData()
-                    .setTimeoutMs(kafka.timeoutMs())
-                    .setValidateOnly(validateOnly);
-            request.topics()
-                    .add(new CreatePartitionsTopic().setName(topic).setCount(to).setAssignments(null));
-            for (var result : kafka.send(Call.of(request)).results())
-                ClientException.check(result.errorCode(), result.errorMessage(), "topic " + topic);
         }
     }
 }

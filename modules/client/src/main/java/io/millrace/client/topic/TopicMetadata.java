@@ -105,7 +105,7 @@ public final class TopicMetadata {
         var request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(mayCreate)
                 .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
-        return ask(kafka, request).getFirst();
+        return ask(kafka, PrivateTag.SPLITS.add(request)).getFirst();
     }
 
     /// The topic.

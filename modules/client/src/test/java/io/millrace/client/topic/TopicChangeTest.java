@@ -1,12 +1,21 @@
 package io.millrace.client.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Plan;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +37,27 @@ class TopicChangeTest {
     void aRepeatedChangeLeavesOutThePartitionsThatExist() {
         assertEquals(
                 List.of("change topic orders: replication.factor=3"),
-                TopicChange.plan(new TopicSpec("orders", 6, 3, Map.of()), 6).descriptions());
+                TopicChange.plan(new TopicSpec("orders", 6, 3, Map.of()), new AddPartitions("orders", 6, 6))
+                        .descriptions());
+    }
+
+    @Test
+    void aClusterThatWouldIgnoreTheOrderIsNotAskedToGrow() {
+        var kafka = new RequestSender() {
+            @Override
+            public int nodeId() {
+                return 1;
+            }
+
+            @Override
+            public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) {
+                assertEquals(ApiKeys.API_VERSIONS, call.api());
+                return call.responseType().cast(new ApiVersionsResponseData());
+            }
+        };
+
+        assertThrows(
+                ClientException.class,
+                () -> Plan.of(new AddPartitions("orders", 2, 4, true, false)).run(kafka));
     }
 }

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,11 @@ final class GroupDescriptions {
 
     private static final String CLASSIC = "classic";
     private static final String CONSUMER = "consumer";
+
+    private static final String STREAMS_ASSIGNOR = "stream";
+
+    /// What Kafka Streams commits with an offset, in base64: version 1 or 2, and a timestamp of 8 bytes or -1.
+    private static final Pattern STREAMS_METADATA = Pattern.compile("A([Qg]AA[A-Za-z0-9+/]{8}|[fv]/{10})");
 
     private GroupDescriptions() {}
 
@@ -98,7 +104,10 @@ final class GroupDescriptions {
         for (var group : groups) {
             if (!list.topic().isEmpty() && !reads(group, list.topic())) continue;
             var description = toListedGroup(group);
-            if (!types.isEmpty() && !types.contains(description.type())) continue;
+            boolean hasType = types.isEmpty()
+                    || types.contains(description.type())
+                    || (types.contains(ListAll.STREAMS_READERS) && isKafkaStreams(group, list.topic()));
+            if (!hasType) continue;
             if (!states.isEmpty() && !states.contains(description.state().toLowerCase(Locale.ROOT))) continue;
             listed.add(description);
         }
@@ -111,6 +120,16 @@ final class GroupDescriptions {
                 || (group instanceof ShareGroup share
                         && share.statePartitions().topics().values().stream()
                                 .anyMatch(state -> state.name().equals(topic)));
+    }
+
+    /// A classic group forgets its assignor when the application stops. Then only its offsets tell.
+    private static boolean isKafkaStreams(Group group, String topic) {
+        return group instanceof StreamsGroup
+                || (group instanceof ClassicGroup classic
+                        && STREAMS_ASSIGNOR.equals(classic.metadata().protocol()))
+                || group.offsets().ofTopic(topic).values().stream()
+                        .anyMatch(offset ->
+                                STREAMS_METADATA.matcher(offset.metadata()).lookingAt());
     }
 
     private static ListedGroup toListedGroup(Group group) {

@@ -31,7 +31,7 @@ export async function showMessages(content, topic, {query, signal}) {
     Object.entries(choices).map(([value, label]) => h('option', {value, selected: (query.get(name) || '') === value}, label)));
   const form = h('form', {class: 'search', role: 'search'},
     input('text', {type: 'search', placeholder: 'Key, value or header', 'aria-label': 'Text'}),
-    h('button', {class: 'primary'}, 'Search'),
+    h('button', {type: 'submit', class: 'primary'}, 'Search'),
     h('div', {class: 'fields'},
       h('label', null, 'Field of the value', input('field', {placeholder: 'path.to.field=value'})),
       h('label', null, 'Partition', input('partition', {type: 'number', min: 0, placeholder: 'all'})),

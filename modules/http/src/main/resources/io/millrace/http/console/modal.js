@@ -6,7 +6,7 @@ import {h, replace} from './dom.js';
 /// stays in it, as `describe` words it. Returns the dialog.
 export function openModal({title, content, action, submit, dangerous = false, closable = true}, describe) {
   const error = h('div', {class: 'error', role: 'alert'});
-  const button = h('button', {class: dangerous ? 'dangerous' : 'primary'}, action);
+  const button = h('button', {type: 'submit', class: dangerous ? 'dangerous' : 'primary'}, action);
   const form = h('form', {method: 'dialog'},
     h('h2', {id: 'dialog-title'}, title), content, error,
     h('div', {class: 'actions'},

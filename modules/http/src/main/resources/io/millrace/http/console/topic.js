@@ -1,6 +1,6 @@
 // One topic: its messages, consumers, partitions and settings.
 
-import {h, every} from './dom.js';
+import {h, every, replace} from './dom.js';
 import {get, send, path} from './api.js';
 import {why} from './why.js';
 import {Table} from './table.js';
@@ -85,9 +85,25 @@ async function showPartitions(content, name, summary, context) {
       {name: 'Size', number: true, wide: true, sort: partition => partition.size_bytes, format: bytes},
     ],
   });
+  const splits = new Table({
+    label: 'Splits',
+    key: split => `${split.from} ${split.partition}`,
+    columns: [
+      {name: 'Growth', sort: split => `${split.from} to ${split.to}`},
+      {name: 'Partition', number: true, sort: split => split.partition},
+      {name: 'Split', sort: split => split.state},
+      {name: 'At offset', number: true, sort: split => split.offset, format: count},
+      {name: 'Late batches', number: true, sort: split => split.late_batches},
+    ],
+  });
   content.append(table.element);
   showMoves(content, name, context);
-  await every(5, context.signal, async () => table.update((await summary.refresh()).partitions), context.fail);
+  await every(5, context.signal, async () => {
+    const topic = await summary.refresh();
+    table.update(topic.partitions);
+    splits.update(topic.splits);
+    if (topic.splits.length && !splits.element.parentNode) table.element.after(splits.element);
+  }, context.fail);
 }
 
 async function showSettings(content, name, summary, {signal, fail}) {
@@ -135,26 +151,26 @@ async function showSettings(content, name, summary, {signal, fail}) {
       else openDialog({title: 'Accept this loss?', action: 'Change anyway', dangerous: true, content: costList(costs), submit});
     },
   });
-  const movedKeys = h('p', {role: 'status'});
-  const preview = async count => {
-    const plan = await send('PATCH', path`topics/${name}`, {query: {dry_run: true}, body: {num_partitions: count}})
-      .catch(error => ({warnings: [error.message]}));
-    movedKeys.textContent = plan.warnings.map(warning => `With ${count} partitions: ${warning}.`).join(' ');
+  const addPartitions = () => {
+    const effects = h('div', {role: 'status'});
+    const body = () => ({num_partitions: Number(number.value), keep_order: order.checked});
+    let latest;
+    const input = async () => {
+      if (!number.validity.valid) return;
+      const own = latest = send('PATCH', path`topics/${name}`, {query: {dry_run: true}, body: body()});
+      const {warnings, costs = []} = await own.catch(error => ({warnings: [error.message]}));
+      if (own === latest) replace(effects, warnings.map(text => h('p', null, `With ${number.value} partitions: ${text}`)), costList(costs));
+    };
+    const number = h('input', {name: 'partitions', type: 'number', min: partitions + 1, value: 2 * partitions, required: true, input});
+    const order = h('input', {name: 'order', type: 'checkbox', input});
+    input();
+    openDialog({
+      title: 'Add partitions',
+      action: 'Add',
+      content: [field('Partitions', number, 'Partitions cannot be removed.'), h('label', null, order, ' Keep every key in order'), effects],
+      submit: () => send('PATCH', path`topics/${name}`, {body: body()}).then(refresh),
+    });
   };
-  const addPartitions = () => preview(partitions + 1).then(() => openDialog({
-    title: 'Add partitions',
-    action: 'Add',
-    content: [
-      h('p', null, 'Partitions cannot be removed.'),
-      field('Partitions', h('input', {name: 'partitions', type: 'number', min: partitions + 1, value: partitions + 1, required: true,
-        input: event => event.target.validity.valid && preview(Number(event.target.value))})),
-      movedKeys,
-    ],
-    submit: async values => {
-      await send('PATCH', path`topics/${name}`, {body: {num_partitions: Number(values.partitions)}});
-      await refresh();
-    },
-  }));
   const remove = () => openDialog({
     title: `Delete ${name}?`,
     action: 'Delete',

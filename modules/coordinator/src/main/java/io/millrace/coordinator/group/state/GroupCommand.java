@@ -197,6 +197,9 @@ public sealed interface GroupCommand
     /// @param topic only the groups that subscribe to it, or have offsets in it; empty for all
     record ListAll(long token, Set<String> states, Set<String> types, String topic) implements GroupCommand {
 
+        /// Among the types: the applications of Kafka Streams that read the topic, with either protocol.
+        public static final String STREAMS_READERS = "streams readers";
+
         public ListAll(long token, Set<String> states, Set<String> types) {
             this(token, states, types, "");
         }

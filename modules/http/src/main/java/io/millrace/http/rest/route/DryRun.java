@@ -2,6 +2,7 @@ package io.millrace.http.rest.route;
 
 import io.millrace.client.FieldNames;
 import io.millrace.client.cost.CostSurvey;
+import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Plan;
 import java.io.IOException;
 import java.util.Set;
@@ -13,8 +14,8 @@ public final class DryRun {
 
     private DryRun() {}
 
-    /// Runs the plan, and responds with `result`, and with the costs of a loss. A dry run checks the plan, and
-    /// responds with its costs and steps.
+    /// Runs the plan, and responds with `result`, and with the costs of a loss or of disorder. A dry run checks
+    /// the plan, and responds with its costs and steps.
     public static RestResponse run(RestRequest request, Plan plan, Route result)
             throws Problem, IOException, InterruptedException {
         if (request.flag("dry_run", false)) return respond(request, plan);
@@ -22,7 +23,7 @@ public final class DryRun {
         var costs = CostSurvey.of(request.kafka(), plan);
         plan.runChecked(request.kafka());
         var response = result.handle(request);
-        return costs.hasLoss() ? response.with(costs) : response;
+        return costs.hasLoss() || costs.has(Cost.Kind.ORDER) ? response.with(costs) : response;
     }
 
     /// The response to a dry run.

@@ -16,26 +16,30 @@ final class TopicBodies {
     private static final String CHANGE =
             "for example {\"num_partitions\": 6, \"config\": {\"retention.ms\": 3600000, \"cleanup.policy\": null}}";
 
+    /// @param keepsOrder whether keys are to stay in order if the topic grows
+    record Change(TopicSpec topic, boolean keepsOrder) {}
+
     private TopicBodies() {}
 
     /// The body of a request that creates a topic.
     static TopicSpec parseNew(byte[] body) throws Problem {
         return RequestJson.parse(body, NEW_TOPIC, json -> {
-            var spec = read(json, "", true);
+            var spec = read(json, "", true).topic();
             if (spec.name().isEmpty()) throw json.invalid("the name of the topic is missing");
             return spec;
         });
     }
 
     /// The body of a request that changes a topic.
-    static TopicSpec parseChange(String topic, byte[] body) throws Problem {
+    static Change parseChange(String topic, byte[] body) throws Problem {
         return RequestJson.parse(body, CHANGE, json -> read(json, topic, false));
     }
 
-    private static TopicSpec read(JsonFields<Problem> json, String path, boolean isNew) throws Problem {
+    private static Change read(JsonFields<Problem> json, String path, boolean isNew) throws Problem {
         var topic = path;
         Integer partitions = null;
         Integer replicas = null;
+        boolean keepsOrder = false;
         var config = new LinkedHashMap<String, @Nullable String>();
         for (var name = json.nextField(); name != null; name = json.nextField()) {
             if (!isNew && name.equals("replication_factor"))
@@ -46,11 +50,16 @@ final class TopicBodies {
                 case "name", "topic" -> topic = json.text();
                 case "num_partitions" -> partitions = count(json, Integer.MAX_VALUE);
                 case "replication_factor" -> replicas = count(json, Short.MAX_VALUE);
+                case "keep_order" -> {
+                    if (isNew) throw json.unknownField();
+                    keepsOrder = !json.isNull() && json.flag();
+                }
                 case "config" -> readConfig(json, config);
                 default -> throw json.unknownField();
             }
         }
-        return new TopicSpec(topic, partitions, replicas, config);
+        if (keepsOrder && partitions == null) throw json.invalid("keep_order needs num_partitions");
+        return new Change(new TopicSpec(topic, partitions, replicas, config), keepsOrder);
     }
 
     private static @Nullable Integer count(JsonFields<Problem> json, int max) throws Problem {

@@ -36,9 +36,10 @@ public final class TopicChangeRoutes {
 
     /// `PATCH topics/{topic}`.
     public static RestResponse change(RestRequest request) throws Problem, IOException, InterruptedException {
-        var topic = TopicBodies.parseChange(
+        var change = TopicBodies.parseChange(
                 request.parameter("topic"), request.body().array());
-        var plan = TopicChange.plan(request.kafka(), topic);
+        var topic = change.topic();
+        var plan = TopicChange.plan(request.kafka(), topic, change.keepsOrder());
         return DryRun.run(request, plan, _ -> changed(request.kafka(), topic.name(), plan.warnings(), 200));
     }
 

@@ -1,8 +1,10 @@
 package io.millrace.http.rest.topic;
 
+import io.millrace.client.FieldNames;
 import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
+import io.millrace.client.topic.KeyLayout;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;
@@ -10,6 +12,7 @@ import io.millrace.http.rest.route.ListPage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.wire.TopicOverviewField;
@@ -78,7 +81,7 @@ public final class TopicRoutes {
                         .field("group_id", held.group())
                         .field("messages", held.count())
                         .endObject();
-            out.endArray();
+            out.endArray().jsonField("splits", Json.toJson(KeyLayout.of(topic).splitsToJson(FieldNames.SNAKE_CASE)));
             writeConfig(settings, out);
             writeSettings(settings, out);
             out.endObject();

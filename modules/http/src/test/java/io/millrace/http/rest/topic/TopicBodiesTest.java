@@ -28,7 +28,8 @@ class TopicBodiesTest {
 
     @Test
     void aChangeResetsSettingsWithNull() throws Problem {
-        var spec = TopicBodies.parseChange("orders", "{\"config\": {\"retention.ms\": null}}".getBytes(UTF_8));
+        var spec = TopicBodies.parseChange("orders", "{\"config\": {\"retention.ms\": null}}".getBytes(UTF_8))
+                .topic();
         assertEquals(Collections.singletonMap("retention.ms", null), spec.config());
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.client.cluster;
+package io.millrace.client.config;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
@@ -22,7 +22,7 @@ public record ClusterFeatures(Map<String, Short> levels, Optional<ClusterLevels>
     /// The feature level from which on a cluster can have ACLs, and its nodes enforce them.
     public static final int ACCESS_CONTROL_LEVEL = 3;
 
-    /// The feature level from which on every controller knows [RecoverPartitions].
+    /// The feature level from which on every controller knows `RecoverPartitions`.
     public static final int RECOVERY_LEVEL = 11;
 
     /// @param current   the level of the cluster

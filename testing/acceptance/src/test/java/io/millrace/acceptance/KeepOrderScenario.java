@@ -1,0 +1,189 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.CliRun;
+import io.millrace.wire.Partitioner;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// The commands and routes around keys and their partitions, on one node.
+@ExtendWith(SharedBroker.class)
+@MillraceOnly("Kafka has no splits")
+class KeepOrderScenario {
+
+    private static final int KEYS = 24;
+    private static final String GROW = "topic alter @ --partitions 4 --keep-order";
+
+    private final BrokerProcess broker;
+    private final HttpApi api;
+    private final String topic;
+
+    KeepOrderScenario(BrokerProcess broker) {
+        this.broker = broker;
+        this.api = HttpApi.of(broker);
+        this.topic = TestTopics.create(broker, "keep-order", 2, Map.of("split.quiet.ms", "100"));
+    }
+
+    /// In commands, paths, bodies and output, `@` stands for the name of the topic.
+    private CliRun run(String command, String input) {
+        return CliRun.at(
+                broker.bootstrap(),
+                Utils.utf8(input.replace("@", topic)),
+                command.replace("@", topic).split(" "));
+    }
+
+    private void assertSays(int exitCode, String command, String... parts) {
+        var run = run(command, "").exits(exitCode);
+        var said = (run.out() + run.err()).replace(topic, "@");
+        for (var part : parts) assertTrue(said.contains(part), () -> command + " lacks '" + part + "':\n" + said);
+    }
+
+    private JsonNode send(int status, String method, String path, String body) {
+        return api.expect(
+                status,
+                method,
+                path.replace("@", topic),
+                body.replace("@", topic).replace('\'', '"'));
+    }
+
+    private JsonNode describe() {
+        return api.get("topics/" + topic);
+    }
+
+    private static String forEachKey(String format) {
+        return IntStream.range(0, KEYS)
+                .mapToObj(key -> format.replace("KEY", "k" + key))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private JsonNode write(HttpApi client, int value) {
+        return client.expect(
+                201,
+                "POST",
+                "topics/" + topic + "/messages",
+                forEachKey("{\"key\": \"KEY\", \"value\": " + value + "}"));
+    }
+
+    @Test
+    void theCommandTheRouteAndAFileGrowInOrder() {
+        assertSays(0, GROW + " --dry-run", "would change topic @: partitions 2 -> 4, in key order");
+        assertSays(1, "topic alter @ --partitions 3 --keep-order", "multiple");
+        assertSays(0, GROW + " --json", "\"keepOrder\":true");
+        send(200, "PATCH", "topics/@", "{'num_partitions': 8, 'keep_order': true}");
+        run("apply -f -", "topics: [{name: @, partitions: 16, keep-order: true}]")
+                .exits(0);
+
+        assertEquals(2 + 4 + 8, describe().path("splits").size());
+        assertSays(0, "topic describe @", "LATE-BATCHES", "8 -> 16");
+    }
+
+    @Test
+    void theSettingsOfTheSameCommandComeFirst() {
+        assertSays(1, GROW + " --config cleanup.policy=compact", "compacted");
+        assertFalse(describe().path("config").has("cleanup.policy"));
+
+        assertSays(0, "topic alter @ --config cleanup.policy=compact");
+        assertSays(
+                0,
+                "topic alter @ --partitions 4 --unset cleanup.policy --config partitions.keep.order=true",
+                "in key order");
+        assertSays(0, "topic alter @ --partitions 5 --unset partitions.keep.order", "of the keys move");
+        assertEquals(2, describe().path("splits").size());
+    }
+
+    private KafkaConsumer<String, String> consumer(String name) {
+        return new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        broker.bootstrap(),
+                        "client.id",
+                        name,
+                        "group.id",
+                        topic + "." + name,
+                        "enable.auto.commit",
+                        false,
+                        "auto.offset.reset",
+                        "earliest",
+                        "fetch.max.wait.ms",
+                        20),
+                new StringDeserializer(),
+                new StringDeserializer());
+    }
+
+    @Test
+    void thePlanNamesTheReadersThatItDoesNotCover() {
+        write(api, 1);
+        try (var assigning = consumer("assigning");
+                var member = consumer("member")) {
+            assigning.assign(List.of(new TopicPartition(topic, 0)));
+            member.subscribe(List.of(topic));
+            for (var reader : List.of(assigning, member))
+                Await.until("records", () -> !reader.poll(Duration.ofMillis(50)).isEmpty());
+
+            assertSays(
+                    0,
+                    GROW + " --dry-run",
+                    "themselves: assigning (ANONYMOUS at 127.0.0.1)\n",
+                    "group @.member has never committed");
+            member.commitSync();
+            assertEquals(
+                    1,
+                    send(200, "PATCH", "topics/@", "{'num_partitions': 4, 'keep_order': true}")
+                            .path("costs")
+                            .size());
+        }
+    }
+
+    @Test
+    void aTopicWhoseViewKafkaStreamsReadsIsRefusedToKafkasToolsToo() throws Exception {
+        send(
+                201,
+                "POST",
+                "topics",
+                "{'name': '@.view', 'config': {'view.source': '@', 'view.filter': 'size > 1'}}");
+        assertSays(0, "topic alter @ --config partitions.keep.order=true");
+        try (var rpc = RawConnection.connect(broker);
+                var admin = broker.admin()) {
+            new RawStreamsMember(rpc, topic + ".app", topic + ".view").awaitTasks();
+
+            var growth = admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(4)))
+                    .all();
+            var refusal = assertThrows(ExecutionException.class, growth::get).toString();
+            assertTrue(refusal.contains("Kafka Streams application") && !refusal.contains(topic), refusal);
+        }
+    }
+
+    private void assertPlacedBy(Partitioner partitioner, int partitions, List<ConsumerRecord<byte[], byte[]>> records) {
+        for (var record : records)
+            assertEquals(partitioner.partitionOf(ByteBuffer.wrap(record.key()), partitions), record.partition());
+    }
+
+    @Test
+    void httpAndTheCommandLineUseTheDeclaredPartitioner() {
+        assertSays(0, "topic alter @ --config partitioner=crc32");
+        write(api, 1);
+        run("produce @ --key-separator :", forEachKey("KEY:2")).exits(0);
+
+        var records = TestTopics.readAll(broker, topic);
+        assertEquals(2 * KEYS, records.size());
+        assertPlacedBy(Partitioner.CRC32, 2, records);
+    }
+}
