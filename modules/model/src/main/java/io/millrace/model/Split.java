@@ -71,6 +71,12 @@ public record Split(int parent, int from, int to, State state, long offset, int 
                 parent, from, to, State.OPEN, NO_OFFSET, version + 1, lateBatches + (isOpen() ? 0 : 1), timeMs);
     }
 
+    /// For a cluster that goes on with a copy of this split, and may have missed that it was opened again. Its leader
+    /// seals it anew.
+    public Split unsealed() {
+        return state == State.SEALED ? with(State.OPEN, NO_OFFSET) : this;
+    }
+
     /// The encoding in the metadata and for clients, which never changes.
     public ByteBuffer toBytes() {
         return ByteBuffer.allocate(BYTES)

@@ -7,6 +7,7 @@ import io.millrace.model.Failure;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.net.Loop;
+import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +75,12 @@ public final class SourceCluster implements Brokers {
         var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
         if (topics == null) request.setTopics(null);
         else for (var name : topics) request.topics().add(new MetadataRequestTopic().setName(name));
-        return metadata(Call.of(request, 7, 12, MetadataResponseData.class), bootstrap.size());
+        var withSplits = request.duplicate();
+        PrivateTag.SPLITS.add(withSplits);
+        // tagged fields exist from version 9 on
+        var call = new Call<>(
+                ApiKeys.METADATA, 7, 12, version -> version < 9 ? request : withSplits, MetadataResponseData.class);
+        return metadata(call, bootstrap.size());
     }
 
     private Task<SourceMetadata> metadata(Call<MetadataResponseData> call, int attempts) {

@@ -1,6 +1,8 @@
 package io.millrace.link.cluster;
 
 import io.millrace.metadata.image.Mirror;
+import io.millrace.model.Splits;
+import io.millrace.wire.SplitsField;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +13,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// The topics of a source at one moment.
 ///
@@ -18,8 +21,14 @@ import org.apache.kafka.common.protocol.Errors;
 public record SourceMetadata(String clusterId, SortedMap<String, SourceTopic> topics) {
 
     /// @param partitions by partition number; empty after an error
+    /// @param splits     null if the source does not tell
     public record SourceTopic(
-            String name, Uuid id, Errors code, boolean isInternal, List<PartitionAddress> partitions) {}
+            String name,
+            Uuid id,
+            Errors code,
+            boolean isInternal,
+            List<PartitionAddress> partitions,
+            @Nullable Splits splits) {}
 
     /// A topic whose partitions are not numbered from 0 without a gap counts as unavailable.
     static SourceMetadata of(MetadataResponseData response) {
@@ -41,7 +50,10 @@ public record SourceMetadata(String clusterId, SortedMap<String, SourceTopic> to
                             .allMatch(index -> partitions.get(index).index() == index);
             if (code == Errors.NONE && !isComplete) code = Errors.LEADER_NOT_AVAILABLE;
             List<PartitionAddress> usable = code == Errors.NONE ? partitions : List.of();
-            topics.put(topic.name(), new SourceTopic(topic.name(), topic.topicId(), code, topic.isInternal(), usable));
+            var splits = SplitsField.read(topic).map(SplitsField::splits).orElse(null);
+            topics.put(
+                    topic.name(),
+                    new SourceTopic(topic.name(), topic.topicId(), code, topic.isInternal(), usable, splits));
         }
         return new SourceMetadata(Objects.requireNonNullElse(response.clusterId(), ""), topics);
     }

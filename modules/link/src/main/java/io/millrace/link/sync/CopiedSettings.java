@@ -7,6 +7,7 @@ import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.controller.MirrorSettings;
+import io.millrace.metadata.image.ClusterLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -122,6 +123,17 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
 
     boolean hasDelays() {
         return followed.containsKey(TopicSettings.DELIVERY_DELAY.name());
+    }
+
+    /// The same without the settings that a cluster at this level does not take yet.
+    CopiedSettings at(ClusterLevel level) {
+        var taken = new TreeMap<String, String>();
+        var others = new TreeMap<>(dropped);
+        followed.forEach((name, value) -> {
+            if (MirrorSettings.isKnownAt(level, name)) taken.put(name, value);
+            else others.put(name, "the upgrade of this cluster is not complete");
+        });
+        return new CopiedSettings(problem, taken, others);
     }
 
     /// The same for a topic that has or had delays.

@@ -6,6 +6,7 @@ import io.millrace.link.cluster.SourceMetadata.SourceTopic;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.controller.MirrorSettings;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Export;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
@@ -13,12 +14,15 @@ import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicView;
+import io.millrace.model.Split;
+import io.millrace.model.Splits;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.PlanItem;
 import io.millrace.model.link.Trouble;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -41,12 +45,14 @@ public final class TopicPlan {
     private static final int DELAY_SEGMENT_BYTES = 16 << 20;
 
     /// @param mirror null if it is to be created
+    /// @param splits those that the mirror lacks, or has in another version
     public record CopiedTopic(
             String name,
             @Nullable MirroredTopic mirror,
             Mirror.Origin origin,
             int partitions,
-            CopiedSettings settings) {}
+            CopiedSettings settings,
+            List<Split> splits) {}
 
     /// @param topic the local name of the topic that it shows
     record CopiedView(String name, String sourceName, String topic, String filter) {
@@ -77,7 +83,8 @@ public final class TopicPlan {
         this.image = image;
         for (var mirror : MirroredTopic.of(image, link.id(), state -> state != MirrorState.RECEIVING))
             mirrors.put(mirror.origin().topic(), mirror);
-        source.settings().forEach((name, settings) -> {
+        source.settings().forEach((name, all) -> {
+            var settings = all.at(image.level());
             var topic = Objects.requireNonNull(source.metadata().topics().get(name));
             if (!settings.isView())
                 addTopic(topic, source.report().delaying().contains(topic.id()) ? settings.withDelays() : settings);
@@ -130,7 +137,9 @@ public final class TopicPlan {
             skip(kind, topic.name(), obstacle);
         } else {
             int partitions = topic.partitions().size();
-            topics.put(topic.name(), new CopiedTopic(name, mirror, origin, partitions, settings));
+            topics.put(
+                    topic.name(),
+                    new CopiedTopic(name, mirror, origin, partitions, settings, changedSplits(topic, mirror)));
             var note = isSchemas
                     ? "with their ids; the registry here is read-only until the promotion"
                             + (source.hasLinks() ? ", and that of the source after it" : "")
@@ -140,6 +149,26 @@ public final class TopicPlan {
                     .forEach((setting, reason) ->
                             items.add(PlanItem.skipped(PlanItem.Kind.SETTING, topic.name() + ": " + setting, reason)));
         }
+    }
+
+    /// A former source may have a split that its new source never got. Nobody has to wait for that split.
+    private List<Split> changedSplits(SourceTopic topic, @Nullable MirroredTopic mirror) {
+        var theirs = topic.splits();
+        if (theirs == null) return List.of();
+        if (!theirs.isEmpty() && !image.level().includes(ClusterLevel.SPLITS)) {
+            troubles.add(new Trouble(
+                    topic.name() + " has grown in key order, which groups do not keep in this cluster",
+                    "type `millrace cluster upgrade`"));
+            return List.of();
+        }
+        var own = mirror == null ? Splits.NONE : mirror.topic().splits();
+        var changed = new ArrayList<>(theirs.all());
+        changed.removeAll(new HashSet<>(own.all()));
+        for (var split : own.all())
+            if (theirs.find(split.parent(), split.from()).isEmpty()
+                    && split.to() <= topic.partitions().size()
+                    && !split.isPassedAt(0)) changed.add(split.with(Split.State.FINAL, 0));
+        return changed;
     }
 
     /// The log does not exist before the first delayed record. Only the source decides what is deleted in it.
@@ -159,7 +188,7 @@ public final class TopicPlan {
         var copied = new CopiedSettings("", settings, new TreeMap<>());
         topics.put(
                 log.name(),
-                new CopiedTopic(name, mirror, originOf(log), log.partitions().size(), copied));
+                new CopiedTopic(name, mirror, originOf(log), log.partitions().size(), copied, List.of()));
     }
 
     /// A promoted topic is an origin itself, except for the cluster that still has the topic which it was copied

@@ -38,7 +38,8 @@ final class TopicSync {
                         topic.name(),
                         topic.origin(),
                         topic.partitions(),
-                        topic.settings().followed()))
+                        topic.settings().followed(),
+                        topic.splits()))
                 .toList();
         var topics = Task.flatCollect(
                 commands(changed),
@@ -51,6 +52,7 @@ final class TopicSync {
 
     private static boolean differs(TopicPlan.CopiedTopic topic, ClusterImage image) {
         if (topic.mirror() == null
+                || !topic.splits().isEmpty()
                 || topic.partitions() > topic.mirror().topic().partitions().size()) return true;
         var settings = MirrorSettings.followedOf(image, topic.name());
         // the controller switches it off instead of removing it

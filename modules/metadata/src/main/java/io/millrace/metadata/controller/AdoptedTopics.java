@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.RecoveryIndexSet;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
@@ -25,6 +26,7 @@ import io.millrace.metadata.image.StoreClock;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Splits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +71,7 @@ public final class AdoptedTopics {
                 commands.add(new AdoptTopics(batch));
                 batch = new ArrayList<>(defaults);
             }
-            FollowedTopics.describe(backup, topic, batch);
+            FollowedTopics.describe(backup, topic, image.level(), batch);
         }
         commands.add(new AdoptTopics(batch));
         return commands;
@@ -175,6 +177,9 @@ public final class AdoptedTopics {
         if (isNew) records.addAll(List.of(new TopicCreated(id, topic.name()), new BackupAwaited(id, true)));
         for (int i = 0; i < topic.partitions().size(); i++)
             adopt(new PartitionId(id, i), topic.partitions().get(i));
+        var known = image.topic(id).map(Topic::splits).orElse(Splits.NONE);
+        for (var split : topic.splits().all())
+            if (known.find(split.parent(), split.from()).isEmpty()) records.add(new SplitChanged(id, split.unsealed()));
         adoptSettings(ConfigResource.topic(topic.name()), name -> isNew || FollowedTopics.isFollowed(name));
         var deadLetters = backup.provenance().deadLetterSources(id);
         if (!deadLetters.equals(image.provenance().deadLetterSources(id)))

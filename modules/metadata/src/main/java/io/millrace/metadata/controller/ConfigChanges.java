@@ -44,7 +44,7 @@ final class ConfigChanges {
     private static final int MAX_VALUE_LENGTH = Short.MAX_VALUE;
 
     /// The settings that older releases do not obey, with the first level that those releases do not support.
-    private static final Map<String, ClusterLevel> LEVELS = InsertionOrdered.copyOf(new TreeMap<>(Map.of(
+    static final Map<String, ClusterLevel> LEVELS = InsertionOrdered.copyOf(new TreeMap<>(Map.of(
             ServerSettings.CORDONED_LOG_DIRS.name(),
             ClusterLevel.REASSIGNMENT,
             ServerSettings.REPLICAS_MOVE_TO.name(),

@@ -107,6 +107,7 @@ public final class ControllerCommandCodec {
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
             case NodeCommand.DemoteNode _, NodeCommand.ReinstateNode _ -> ClusterLevel.DEMOTION;
             case ConfigCommand.SetOwners _ -> ClusterLevel.UNDO;
+            case LinkCommand.FollowSource follow when follow.hasSplits() -> ClusterLevel.SPLITS;
             case LinkCommand _ -> ClusterLevel.LINKS;
             case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election

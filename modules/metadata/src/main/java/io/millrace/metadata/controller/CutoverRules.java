@@ -130,7 +130,9 @@ final class CutoverRules {
 
     private static void change(MirroredTopic topic, MirrorState state, List<MetadataRecord> records) {
         records.add(new MirrorSet(topic.id(), topic.mirror().with(state)));
-        if (state.isDetached()) endCopyingEpochs(topic.topic(), records);
+        if (!state.isDetached()) return;
+        endCopyingEpochs(topic.topic(), records);
+        SplitRules.unseal(topic.topic(), records);
     }
 
     /// Nothing is copied in epoch 0. The replicas may not have created their logs then, which in a later epoch

@@ -14,6 +14,7 @@ import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
@@ -27,6 +28,7 @@ import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Splits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,7 +76,7 @@ public final class FollowedTopics {
             if (!isNewest && image.wasDeleted(topic.id())) continue;
             trial.records.clear();
             trial.follow(topic);
-            if (!trial.records.isEmpty()) describe(source, topic, batch);
+            if (!trial.records.isEmpty()) describe(source, topic, image.level(), batch);
             if (batch.size() < RECORDS_PER_COMMAND) continue;
             commands.add(new FollowTopics(batch));
             batch.clear();
@@ -116,12 +118,14 @@ public final class FollowedTopics {
                 .toList();
     }
 
-    /// Adds the records that build a topic with its views.
-    static void describe(ClusterImage source, Topic topic, List<MetadataRecord> records) {
+    /// Adds the records that build a topic with its views, as far as a cluster at `level` can read them.
+    static void describe(ClusterImage source, Topic topic, ClusterLevel level, List<MetadataRecord> records) {
         var id = topic.id();
         records.add(new TopicCreated(id, topic.name()));
         for (int i = 0; i < topic.partitions().size(); i++)
             records.add(new PartitionCreated(id, i, topic.partitions().get(i)));
+        if (level.includes(ClusterLevel.SPLITS))
+            for (var split : topic.splits().all()) records.add(new SplitChanged(id, split));
         source.remoteLogs()
                 .ofTopic(id)
                 .forEach((index, log) -> records.add(new RemoteLogSet(new PartitionId(id, index), log)));
@@ -167,6 +171,7 @@ public final class FollowedTopics {
         }
         if (!exists) records.addAll(List.of(new TopicCreated(id, topic.name()), new TopicFollowed(id)));
         followPartitions(topic, own, added);
+        if (image.level().includes(ClusterLevel.SPLITS)) followSplits(topic);
         followRemoteLogs(id);
         followSettings(ConfigResource.topic(topic.name()));
         followViews(id);
@@ -201,6 +206,17 @@ public final class FollowedTopics {
                 partitionEpoch,
                 state.move(),
                 state.verification());
+    }
+
+    /// A source that was restored uses versions again, so a final split counts as newer in any case.
+    private void followSplits(Topic topic) {
+        var known = image.topic(topic.id()).map(Topic::splits).orElse(Splits.NONE);
+        for (var split : topic.splits().all()) {
+            boolean isNewer = known.find(split.parent(), split.from())
+                    .map(own -> split.isFinal() == own.isFinal() ? split.version() > own.version() : split.isFinal())
+                    .orElse(true);
+            if (isNewer) records.add(new SplitChanged(topic.id(), split));
+        }
     }
 
     private void followRemoteLogs(Uuid topic) {

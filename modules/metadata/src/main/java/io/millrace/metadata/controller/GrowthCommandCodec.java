@@ -6,7 +6,6 @@ import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ValueCodecs;
-import io.millrace.model.Split;
 
 /// Encodes and decodes the commands by which topics grow, within the envelope of [ControllerCommandCodec].
 final class GrowthCommandCodec {
@@ -43,7 +42,7 @@ final class GrowthCommandCodec {
     }
 
     static TopicCommand read(int type, FieldReader in) {
-        if (type == CHANGE_SPLIT) return new ChangeSplit(in.uuid(), in.number(), Split.read(in.bytes()));
+        if (type == CHANGE_SPLIT) return new ChangeSplit(in.uuid(), in.number(), ValueCodecs.split(in));
         var topics = in.list(() -> new NewPartitions(
                 in.text(),
                 in.number(),

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.access.Acl;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
@@ -45,15 +46,26 @@ public sealed interface LinkCommand extends ControllerCommand {
     /// Also fails the remaining mirrors over.
     record DeleteLink(Uuid link) implements OfLink {}
 
-    /// Creates mirrors, or gives them the partitions and settings of their sources. Answered with
+    /// Creates mirrors, or gives them the partitions, splits and settings of their sources. Answered with
     /// [ControllerResponse.TopicsCreated], which has the topics for which that fails.
-    record FollowSource(Uuid link, List<SourceTopic> topics, CreationDefaults defaults) implements OfLink {}
+    record FollowSource(Uuid link, List<SourceTopic> topics, CreationDefaults defaults) implements OfLink {
+
+        boolean hasSplits() {
+            return topics.stream().anyMatch(topic -> !topic.splits().isEmpty());
+        }
+    }
 
     /// @param id       of the mirror; a new id if it is to be created
     /// @param name     of the mirror
     /// @param settings all that [MirrorSettings#isFollowed]
+    /// @param splits   those that are new or have changed
     record SourceTopic(
-            Uuid id, String name, Mirror.Origin origin, int partitions, SortedMap<String, String> settings) {}
+            Uuid id,
+            String name,
+            Mirror.Origin origin,
+            int partitions,
+            SortedMap<String, String> settings,
+            List<Split> splits) {}
 
     /// Gives the mirror of a dead-letter topic its sources, from which rights follow.
     record FollowDeadLetters(Uuid link, Uuid topic, DeadLetterSources sources) implements OfLink {}

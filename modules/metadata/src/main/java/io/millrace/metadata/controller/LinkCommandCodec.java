@@ -39,7 +39,7 @@ import java.util.List;
 final class LinkCommandCodec {
 
     static final int FIRST_TYPE = 48;
-    static final int LAST_TYPE = 66;
+    static final int LAST_TYPE = 67;
 
     private static final List<LinkRequest.Repair> REPAIRS = List.of(LinkRequest.Repair.values());
 
@@ -71,9 +71,10 @@ final class LinkCommandCodec {
             }
             case DeleteLink _ -> 53;
             case FollowSource follow -> {
-                out.list(follow.topics(), topic -> write(topic, out));
+                boolean hasSplits = follow.hasSplits();
+                out.list(follow.topics(), topic -> write(topic, hasSplits, out));
                 write(follow.defaults(), out);
-                yield 54;
+                yield hasSplits ? 67 : 54;
             }
             case CopyAcls copy -> {
                 out.list(copy.acls(), acl -> AclCodec.write(acl, out));
@@ -136,12 +137,13 @@ final class LinkCommandCodec {
         };
     }
 
-    private static void write(SourceTopic topic, FieldWriter out) {
+    private static void write(SourceTopic topic, boolean hasSplits, FieldWriter out) {
         out.uuid(topic.id());
         out.text(topic.name());
         LinkRecordCodec.write(topic.origin(), out);
         out.number(topic.partitions());
         out.map(topic.settings(), out::text, out::text);
+        if (hasSplits) out.list(topic.splits(), split -> out.bytes(split.toBytes()));
     }
 
     private static void write(ReversedTopic topic, FieldWriter out) {
@@ -178,7 +180,7 @@ final class LinkCommandCodec {
             case 51 -> new ResumeLink(in.uuid(), in.list(in::uuid), in.choice(REPAIRS));
             case 52 -> new SetForwarding(in.uuid(), in.flag());
             case 53 -> new DeleteLink(in.uuid());
-            case 54 -> new FollowSource(in.uuid(), in.list(() -> sourceTopic(in)), defaults(in));
+            case 54, 67 -> new FollowSource(in.uuid(), in.list(() -> sourceTopic(type == 67, in)), defaults(in));
             case 55 -> new CopyAcls(in.uuid(), in.list(() -> AclCodec.acl(in)));
             case 56 -> new BeginPromotion(in.uuid(), in.list(in::uuid), in.longNumber(), in.flag());
             case 57 -> new AdvancePromotion(in.uuid(), in.longNumber(), in.number(), in.choice(LinkRecordCodec.STATES));
@@ -201,9 +203,14 @@ final class LinkCommandCodec {
         };
     }
 
-    private static SourceTopic sourceTopic(FieldReader in) {
+    private static SourceTopic sourceTopic(boolean hasSplits, FieldReader in) {
         return new SourceTopic(
-                in.uuid(), in.text(), LinkRecordCodec.origin(in), in.number(), in.map(in::text, in::text));
+                in.uuid(),
+                in.text(),
+                LinkRecordCodec.origin(in),
+                in.number(),
+                in.map(in::text, in::text),
+                hasSplits ? in.list(() -> ValueCodecs.split(in)) : List.of());
     }
 
     private static ReversedTopic reversedTopic(FieldReader in) {

@@ -16,10 +16,12 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.MirrorSet;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.TopicView;
+import io.millrace.model.Split;
 import io.millrace.model.link.MirrorState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +34,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// Creates mirrors, and keeps their partitions and settings like those of their sources.
 ///
 /// Invariant: a topic is created together with its settings and its [Mirror]. So no client writes to it, and no
-/// default of this cluster deletes its records.
+/// default of this cluster deletes its records. Children are created together with their splits, so no group begins
+/// them early.
 final class MirrorCreation {
 
     private final TopicCreation topics;
@@ -57,10 +60,17 @@ final class MirrorCreation {
                 configs.follow(image, existing.name(), source.settings(), records)
                         .ifPresent(error ->
                                 results.add(TopicCreation.rejected(source.name(), error.code(), error.message())));
-                if (source.partitions() <= existing.topic().partitions().size()) continue;
-                var growth = new NewPartitions(existing.name(), source.partitions(), null);
-                var grown = PartitionCreation.create(image, growth, placement, budget, records);
-                results.add(TopicCreation.rejected(source.name(), grown.code(), grown.message()));
+                if (source.partitions() > existing.topic().partitions().size()) {
+                    var growth = new NewPartitions(
+                            existing.name(),
+                            source.partitions(),
+                            null,
+                            !source.splits().isEmpty());
+                    var grown = PartitionCreation.create(image, growth, placement, budget, records);
+                    results.add(TopicCreation.rejected(source.name(), grown.code(), grown.message()));
+                    if (grown.code() != Errors.NONE) continue;
+                }
+                addSplits(source.id(), source.splits(), source.partitions(), records);
             }
         }
         var requested = missing.values().stream()
@@ -73,11 +83,16 @@ final class MirrorCreation {
             if (source != null) {
                 var mirrorState = source.origin().isDelayLog() ? MirrorState.COPYING : state;
                 records.add(new MirrorSet(source.id(), new Mirror(link.id(), source.origin(), mirrorState, "")));
+                addSplits(source.id(), source.splits(), source.partitions(), records);
             }
             results.add(created);
         }
         results.removeIf(result -> result.code() == Errors.NONE);
         return new ControllerResult(records, new TopicsCreated(results));
+    }
+
+    private static void addSplits(Uuid mirror, List<Split> splits, int partitions, List<MetadataRecord> records) {
+        for (var split : splits) if (split.to() <= partitions) records.add(new SplitChanged(mirror, split));
     }
 
     /// A new topic joins the promotion of the whole link.
@@ -97,6 +112,7 @@ final class MirrorCreation {
         var created = create(image.after(records, image.index()), topic.name(), creation, settings, asMirror);
         if (created.response() instanceof Refused) return created;
         records.addAll(created.records());
+        addSplits(creation.id(), topic.topic().splits().all(), creation.partitions(), records);
         for (var view : image.viewsOf(topic.id())) {
             // the first half of the id says which link owns the view
             var id = new Uuid(

@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +44,11 @@ public final class MirrorSettings {
                 && !name.startsWith("local.")
                 && !name.endsWith(".throttled.replicas")
                 && LOCAL.stream().noneMatch(key -> key.name().equals(name));
+    }
+
+    /// Whether all nodes of a cluster at this level obey a setting.
+    public static boolean isKnownAt(ClusterLevel level, String name) {
+        return level.includes(ConfigChanges.LEVELS.getOrDefault(name, level));
     }
 
     /// The settings of a topic itself that are followed.

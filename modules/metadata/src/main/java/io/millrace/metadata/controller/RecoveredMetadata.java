@@ -48,6 +48,7 @@ public final class RecoveredMetadata {
         int epochGap = Math.multiplyExact(gaps, EpochGaps.RESTORE);
         records.addAll(new LeaderAndIsrRules(last)
                 .applyToAll((_, state) -> recover(state, survivors, epochGap).asUnclean(last.level())));
+        for (var topic : FollowedTopics.byName(last)) SplitRules.unseal(topic, records);
         records.addAll(AdoptedTopics.begin(last));
         return Forks.addTo(last.after(records, last.index()), last, Fork.Cause.RECOVERY, Objects.hash(voter, gaps));
     }

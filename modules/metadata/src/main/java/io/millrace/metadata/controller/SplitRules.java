@@ -44,6 +44,12 @@ record SplitRules(ConfigSchema schema) {
             records.add(new SplitChanged(topic.id(), Split.open(parent, from, count, nowMs)));
     }
 
+    /// Adds the changes after which the splits of a topic are [Split#unsealed].
+    static void unseal(Topic topic, List<MetadataRecord> records) {
+        for (var split : topic.splits().all())
+            if (split.state() == Split.State.SEALED) records.add(new SplitChanged(topic.id(), split.unsealed()));
+    }
+
     /// A command that was delayed on its way must not seal a split that has got more records since.
     static ControllerResult change(ClusterImage image, TopicCommand.ChangeSplit command) {
         var next = command.next();

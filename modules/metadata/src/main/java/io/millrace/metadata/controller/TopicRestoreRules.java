@@ -71,6 +71,8 @@ final class TopicRestoreRules {
                     id, index, state.with(Verification.NONE).inEpoch(epoch)));
             records.add(new MetadataRecord.RemoteLogSet(partition, log));
         });
+        for (var split : source.topic(id).orElseThrow().splits().all())
+            records.add(new MetadataRecord.SplitChanged(id, split));
         var deadLetters = source.provenance().deadLetterTopics().get(id);
         if (deadLetters != null) records.add(new MetadataRecord.DeadLetterSourcesSet(id, deadLetters));
         records.add(new MetadataRecord.BackupAwaited(id, false));

@@ -38,7 +38,6 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.NodeRoles;
-import io.millrace.model.Split;
 import io.millrace.model.access.Client;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -417,7 +416,7 @@ public final class MetadataRecordCodec {
             case 43 -> new MetadataRecord.OwnerSet(OwnerCodec.object(in), in.optional(() -> OwnerCodec.ownership(in)));
             case 44 -> new MetadataRecord.TopicLockSet(TopicLock.read(in), in.flag());
             case 45 -> new MetadataRecord.DeletionRecorded(Deletion.read(in));
-            case 46 -> new MetadataRecord.SplitChanged(in.uuid(), Split.read(in.bytes()));
+            case 46 -> new MetadataRecord.SplitChanged(in.uuid(), ValueCodecs.split(in));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

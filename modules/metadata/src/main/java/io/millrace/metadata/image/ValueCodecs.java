@@ -2,6 +2,7 @@ package io.millrace.metadata.image;
 
 import io.millrace.model.NodeRoles;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.filter.HeaderFilter;
 import java.util.List;
 import java.util.TreeMap;
@@ -209,5 +210,13 @@ public final class ValueCodecs {
         int count = in.count();
         for (int i = 0; i < count; i++) parts.put(in.text(), in.text());
         return new QuotaEntity(parts);
+    }
+
+    public static Split split(FieldReader in) {
+        try {
+            return Split.read(in.bytes());
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableRecordException(String.valueOf(e.getMessage()));
+        }
     }
 }

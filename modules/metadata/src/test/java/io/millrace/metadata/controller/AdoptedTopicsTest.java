@@ -12,6 +12,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
@@ -19,6 +20,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -151,5 +153,19 @@ class AdoptedTopicsTest {
         cluster.execute(growth);
         assertEquals(
                 2, cluster.image().topic("orders").orElseThrow().partitions().size());
+    }
+
+    @Test
+    void splitsAreSealedAnewWhetherTheyComeFromTheBackupOrFromASurvivor() {
+        var sealed = Split.open(0, 1, 2, 0).with(Split.State.SEALED, 7);
+        lost.apply(List.of(
+                new PartitionCreated(ORDERS.topicId(), 1, PartitionState.ofReplicas(List.of(3))),
+                new SplitChanged(ORDERS.topicId(), sealed)));
+        adopt();
+
+        for (var recovered : List.of(cluster, RecoveredMetadataTest.recover(lost.image())))
+            assertEquals(
+                    List.of(sealed.with(Split.State.OPEN, Split.NO_OFFSET)),
+                    recovered.image().topic("orders").orElseThrow().splits().all());
     }
 }

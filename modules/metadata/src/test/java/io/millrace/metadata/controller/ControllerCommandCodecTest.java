@@ -288,7 +288,7 @@ class ControllerCommandCodecTest {
             new LinkCommand.FollowSource(
                     ID,
                     List.of(new LinkCommand.SourceTopic(
-                            ID, "t", LinkSamples.ORIGIN, 2, MirrorSettings.WITHOUT_RETENTION)),
+                            ID, "t", LinkSamples.ORIGIN, 2, MirrorSettings.WITHOUT_RETENTION, List.of())),
                     new TopicCommand.CreationDefaults(1, 3)),
             new LinkCommand.CopyAcls(
                     ID,

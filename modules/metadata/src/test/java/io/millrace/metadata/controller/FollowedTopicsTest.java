@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
@@ -22,6 +23,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.filter.HeaderFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -225,5 +227,24 @@ class FollowedTopicsTest {
 
         assertTrue(follower.state("orders").leaderEpoch()
                 > restored.state("orders").leaderEpoch());
+    }
+
+    @Test
+    void splitsAreFollowedAndRestoredAndNeverGoBack() {
+        var open = Split.open(0, 1, 2, 0);
+        var sealed = open.with(Split.State.SEALED, 7);
+        source.apply(List.of(
+                new PartitionCreated(ORDERS.topicId(), 1, PartitionState.ofReplicas(List.of(3))),
+                new SplitChanged(ORDERS.topicId(), open)));
+        var older = source.image();
+        follow(older);
+        source.apply(List.of(new SplitChanged(ORDERS.topicId(), sealed)));
+        follow(source.image());
+        follow(older);
+
+        for (var cluster : List.of(follower, RestoredMetadataTest.restore(source.image(), false)))
+            assertEquals(
+                    List.of(sealed),
+                    cluster.image().topic("orders").orElseThrow().splits().all());
     }
 }

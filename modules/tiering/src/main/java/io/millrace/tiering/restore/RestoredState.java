@@ -3,6 +3,7 @@ package io.millrace.tiering.restore;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand;
 import io.millrace.metadata.controller.TopicCommand;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.MetadataRecord;
@@ -100,6 +101,10 @@ record RestoredState(StoreAccess access, Backups backups, Topic target, RestoreW
             records.add(new MetadataRecord.PartitionCreated(target.id(), partition.index(), state));
             records.add(new MetadataRecord.RemoteLogSet(partition, log.remote()));
         }
+        // the first part keeps its offsets, and may have records from after its backup
+        if (access.image().level().includes(ClusterLevel.SPLITS))
+            for (var split : parts.getFirst().topic().splits().all())
+                records.add(new MetadataRecord.SplitChanged(target.id(), split.unsealed()));
         parts.stream()
                 .flatMap(part -> Stream.ofNullable(part.image()
                         .provenance()

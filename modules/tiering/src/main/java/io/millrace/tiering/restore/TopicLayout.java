@@ -10,6 +10,7 @@ import io.millrace.tiering.format.ChunkContent;
 import io.millrace.wire.Partitioner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -49,7 +50,8 @@ final class TopicLayout {
                 part -> Task.forEachConcurrently(
                         part.logs(),
                         Reconciliation.LOGS_AT_A_TIME,
-                        log -> readTail(log, part.topic().partitions().size())));
+                        log -> readTail(
+                                log, part.modulusOf(log.stored().partition().index()))));
         return read.map(_ -> arrange(parts));
     }
 
@@ -62,9 +64,12 @@ final class TopicLayout {
             if (!layout.getFirst().isEmpty() && mayMisplaceKeys(part, count, partitioner))
                 warnings.add(
                         "some records of the later topic may not be in the partitions of their keys, because its number of partitions differed");
+            boolean isFirst = layout.getFirst().isEmpty();
             for (int source = 0; source < logs.size(); source++) {
+                // parents come before their children, so a later topic keeps its order without its splits
+                int modulus = isFirst ? count : part.modulusOf(source);
                 for (int target = 0; target < count; target++) {
-                    var route = new KeyRoute(source, logs.size(), target, count, partitioner);
+                    var route = new KeyRoute(source, modulus, target, count, partitioner);
                     if (route.isPossible()) append(layout.get(target), part, logs.get(source), route);
                 }
             }
@@ -79,19 +84,21 @@ final class TopicLayout {
         pieces.add(new Piece(part, log, shift, tailOf(log).dataEnd(), route.takesAll() ? null : route));
     }
 
-    /// The partitioner that explains nine in ten keys; null if there is none.
+    /// The partitioner that explains most keys, and at least nine in ten; null if there is none.
     private @Nullable Partitioner partitionerOf(TopicPart part) {
         int all = countKeys(part, Tail::sampled);
-        for (var partitioner : Partitioner.values())
-            if (all > 0 && countKeys(part, tail -> tail.keys().getOrDefault(partitioner, 0)) * 10L >= all * 9L)
-                return partitioner;
-        return null;
+        ToIntFunction<Partitioner> explained =
+                partitioner -> countKeys(part, tail -> tail.keys().getOrDefault(partitioner, 0));
+        return Stream.of(Partitioner.values())
+                .max(Comparator.comparingInt(explained))
+                .filter(best -> all > 0 && explained.applyAsInt(best) * 10L >= all * 9L)
+                .orElse(null);
     }
 
     /// A topic that has grown has keys in several partitions.
     private boolean mayMisplaceKeys(TopicPart part, int partitions, @Nullable Partitioner partitioner) {
         int all = countKeys(part, Tail::sampled);
-        if (partitioner == null) return all > 0 && part.logs().size() % partitions != 0;
+        if (partitioner == null) return all > 0 && part.modulusOf(0) % partitions != 0;
         return partitions > 1 && countKeys(part, tail -> tail.keys().getOrDefault(partitioner, 0)) < all;
     }
 

@@ -19,6 +19,14 @@ record TopicPart(TopicSource source, RestorePlan plan, List<GroupOffsets> groups
         return source.backup().image();
     }
 
+    /// The hashes of all keys in a partition equal its index modulo this number, also from before its splits.
+    int modulusOf(int index) {
+        var splits = topic().splits().of(index);
+        return splits.isEmpty()
+                ? topic().partitions().size()
+                : splits.getFirst().from();
+    }
+
     /// In the order of their partitions.
     List<RestoredLog> logs() {
         return source.partitions().stream()

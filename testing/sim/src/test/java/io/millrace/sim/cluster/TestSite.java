@@ -3,6 +3,7 @@ package io.millrace.sim.cluster;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Split;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
@@ -162,6 +163,15 @@ public final class TestSite {
                         .<R>send(client.kafka.node(node), request, version, PATIENCE_MS)
                         .thenAccept(response::complete));
         return sites.await(response).orElseThrow();
+    }
+
+    public void growInOrder(String topic, int partitions) {
+        sites.ok(admin.setConfig(topic, "partitions.keep.order", "true"));
+        sites.ok(admin.setPartitionCount(topic, partitions));
+    }
+
+    public List<Split> splits(String topic) {
+        return site.image().topic(topic).orElseThrow().splits().all();
     }
 
     public PartitionState partition(String topic, int index) {

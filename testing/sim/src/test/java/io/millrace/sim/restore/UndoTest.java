@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.model.Seeds;
+import io.millrace.model.Split;
 import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
@@ -165,6 +166,25 @@ class UndoTest {
 
         for (int index = 0; index < partitions; index++)
             assertEquals(byKey(inPartition(written, index, partitions)), byKey(shop.site.read("t", index)));
+    }
+
+    @Test
+    void topicsThatHaveGrownInOrderComeBackInOrder() {
+        var shop = new Shop(1, 2);
+        shop.site.growInOrder("t", 4);
+        var written = new ArrayList<>(shop.writeKeys("old", 4, true));
+        shop.delete();
+        shop.create(1);
+        written.addAll(shop.writeKeys("before", 1, true));
+        shop.site.growInOrder("t", 4);
+        written.addAll(shop.writeKeys("after", 4, true));
+
+        shop.restore(null);
+
+        assertEquals(
+                List.of(2, 2), shop.site.splits("t").stream().map(Split::from).toList());
+        for (int index = 0; index < 4; index++)
+            assertEquals(byKey(inPartition(written, index, 4)), byKey(shop.site.read("t", index)));
     }
 
     @Test
