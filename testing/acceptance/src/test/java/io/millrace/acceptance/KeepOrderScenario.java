@@ -96,6 +96,25 @@ class KeepOrderScenario {
     }
 
     @Test
+    void plansNameDelayedRecordsAndHttpCancelsThemAfterAnyGrowth() {
+        assertSays(0, "topic alter @ --config delivery.delay=on");
+        send(
+                201,
+                "POST",
+                "topics/@/messages",
+                forEachKey("{'key': 'KEY', 'value': 1, 'headers': {'deliver-after': '30d'}}"));
+        assertSays(0, GROW + " --dry-run", "24 delayed records", "may pass");
+        assertSays(0, "topic alter @ --partitions 3", "deliver-cancel-scope");
+
+        send(
+                201,
+                "POST",
+                "topics/@/messages",
+                forEachKey("{'key': 'KEY', 'value': 1, 'headers': {'deliver-cancel': ''}}"));
+        assertEquals(0, api.get("topics/" + topic + "/delayed").path("messages").asInt(-1));
+    }
+
+    @Test
     void theSettingsOfTheSameCommandComeFirst() {
         assertSays(1, GROW + " --config cleanup.policy=compact", "compacted");
         assertFalse(describe().path("config").has("cleanup.policy"));
@@ -154,11 +173,7 @@ class KeepOrderScenario {
 
     @Test
     void aTopicWhoseViewKafkaStreamsReadsIsRefusedToKafkasToolsToo() throws Exception {
-        send(
-                201,
-                "POST",
-                "topics",
-                "{'name': '@.view', 'config': {'view.source': '@', 'view.filter': 'size > 1'}}");
+        send(201, "POST", "topics", "{'name': '@.view', 'config': {'view.source': '@', 'view.filter': 'size > 1'}}");
         assertSays(0, "topic alter @ --config partitions.keep.order=true");
         try (var rpc = RawConnection.connect(broker);
                 var admin = broker.admin()) {

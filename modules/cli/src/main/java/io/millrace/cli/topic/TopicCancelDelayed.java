@@ -83,6 +83,7 @@ final class TopicCancelDelayed extends AdminCommand {
             for (var partition : chosen) {
                 var record = new ProducerRecord<>(name, partition.partition(), bytes, new byte[0]);
                 record.headers().add(DueTime.CANCEL, new byte[0]);
+                record.headers().add(DueTime.CANCEL_SCOPE, DueTime.OWN_PARTITION.getBytes(UTF_8));
                 results.add(producer.send(record));
             }
             for (var result : results) await(result);

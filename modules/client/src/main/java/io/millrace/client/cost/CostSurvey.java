@@ -109,6 +109,7 @@ public final class CostSurvey {
         countRecords();
         countDelayedRecords();
         costs.addAll(OrderLimits.of(kafka, grownTopics));
+        for (var topic : grownTopics) addStayingRecords(topic);
         costs.addAll(
                 ActiveClients.of(kafka, usedTopics, changed(ConfigResource.Type.GROUP), new Costs(costs).hasLoss()));
         return new Costs(costs);
@@ -157,11 +158,27 @@ public final class CostSurvey {
         }
     }
 
+    /// Delayed records do not move with their keys.
+    private void addStayingRecords(String topic) throws InterruptedException {
+        var waiting = countDelayed(
+                topic,
+                ifAnswered(() -> DelayedRecordQueries.of(kafka).hasDelays(topic))
+                        .orElse(false));
+        if (waiting.isZero()) return;
+        var text = "%s will be delivered to the old partitions: later records may pass those with a delay of their own"
+                .formatted(waiting.describe("", "delayed record"));
+        costs.add(new Cost(Kind.ORDER, "topic " + topic, text, waiting.total()));
+    }
+
     /// @param areExpected whether a failure means that their number is unknown. Other clusters have no delays
-    private void addDelayedRecords(String topic, boolean areExpected) throws InterruptedException {
-        var waiting = ifAnswered(() -> DelayedRecordQueries.of(kafka).count(topic, Uuid.ZERO_UUID))
+    private Tally countDelayed(String topic, boolean areExpected) throws InterruptedException {
+        return ifAnswered(() -> DelayedRecordQueries.of(kafka).count(topic, Uuid.ZERO_UUID))
                 .map(counted -> new Tally(counted.records(), true))
                 .orElse(new Tally(0, !areExpected));
+    }
+
+    private void addDelayedRecords(String topic, boolean areExpected) throws InterruptedException {
+        var waiting = countDelayed(topic, areExpected);
         if (waiting.isZero()) return;
         costs.add(new Cost(
                 Kind.DELAYED_RECORDS,

@@ -26,7 +26,7 @@ public record Cost(
         REPLICAS,
         /// `apply` prunes what another file of the same owner has declared.
         DECLARATION,
-        /// A growth in key order does not cover a client or a group.
+        /// A growth does not keep the order for a client, a group or delayed records.
         ORDER,
         /// A setting that says which records stay gets another value.
         RETENTION,

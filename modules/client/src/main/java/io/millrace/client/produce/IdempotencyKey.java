@@ -3,6 +3,7 @@ package io.millrace.client.produce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.model.Digests;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.OneTimeProducers;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -44,6 +45,8 @@ public record IdempotencyKey(long producerId) {
             update(checksum, message.key());
             update(checksum, message.value());
             for (var header : message.headers()) {
+                // nodes of older releases do not add it
+                if (header.key().equals(DueTime.CANCEL_SCOPE)) continue;
                 update(checksum, UTF_8.encode(header.key()));
                 update(checksum, header.value() == null ? null : ByteBuffer.wrap(header.value()));
             }

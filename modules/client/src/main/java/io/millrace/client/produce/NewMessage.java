@@ -1,8 +1,12 @@
 package io.millrace.client.produce;
 
+import io.millrace.model.record.DueTime;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /// A message to write.
@@ -17,4 +21,24 @@ public record NewMessage(
         @Nullable ByteBuffer value,
         List<Header> headers,
         @Nullable Integer partition,
-        @Nullable Long timestamp) {}
+        @Nullable Long timestamp) {
+
+    /// Lets the cancellations among the messages of a request apply in all partitions, since other clients hash keys
+    /// differently, and the topic may have grown. Not if the sender chooses a partition or a scope itself.
+    public static List<NewMessage> cancellingEverywhere(List<NewMessage> messages) {
+        if (messages.stream().anyMatch(message -> message.partition() != null)) return messages;
+        return messages.stream().map(NewMessage::withScope).toList();
+    }
+
+    private NewMessage withScope() {
+        if (!hasHeader(DueTime.CANCEL) || hasHeader(DueTime.CANCEL_SCOPE)) return this;
+        var all = new ArrayList<>(headers);
+        all.add(new RecordHeader(DueTime.CANCEL_SCOPE, DueTime.WHOLE_TOPIC.getBytes(StandardCharsets.UTF_8)));
+        return new NewMessage(key, value, all, partition, timestamp);
+    }
+
+    private boolean hasHeader(String name) {
+        for (var header : headers) if (header.key().equals(name)) return true;
+        return false;
+    }
+}

@@ -3,6 +3,8 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
+import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedAnswer.Counted;
@@ -11,6 +13,7 @@ import io.millrace.model.delay.DelayedQuery;
 import io.millrace.wire.DelayedRecordsField;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -38,6 +41,12 @@ public final class DelayedRecordQueries {
 
     public static DelayedRecordQueries of(RequestSender kafka) {
         return new DelayedRecordQueries(kafka);
+    }
+
+    /// Whether the topic takes delayed records; false if the user may not see its settings.
+    public boolean hasDelays(String topic) throws IOException, InterruptedException {
+        return Setting.valueIn(Setting.ofTopic(kafka, topic).orElse(List.of()), TopicSettings.DELIVERY_DELAY)
+                .equals("on");
     }
 
     /// How many records wait, and when the first is due.

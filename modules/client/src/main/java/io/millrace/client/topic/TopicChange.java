@@ -36,11 +36,14 @@ public final class TopicChange {
         if (wanted.replicas() != null) requireNodes(kafka, topic, wanted.replicas());
         int from = topic.partitions().size();
         int to = Objects.requireNonNullElse(wanted.partitions(), from);
-        return plan(
-                wanted,
-                to > from
-                        ? AddPartitions.of(kafka, wanted, from, to, keepsOrder)
-                        : new AddPartitions(wanted.name(), from, to));
+        if (to <= from) return plan(wanted, new AddPartitions(wanted.name(), from, to));
+        var growth = AddPartitions.of(kafka, wanted, from, to, keepsOrder);
+        var plan = plan(wanted, growth);
+        if (growth.keepsOrder() || !DelayedRecordQueries.of(kafka).hasDelays(wanted.name())) return plan;
+        var warnings = new ArrayList<>(plan.warnings());
+        warnings.add(
+                "delayed records stay in their partitions, so a Kafka client that cancels them needs the header deliver-cancel-scope=topic");
+        return new Plan(plan.steps(), warnings);
     }
 
     /// Replicas are the last step: a topic gets no partitions while its replicas move.

@@ -6,6 +6,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// When consumers get a record of a topic with `delivery.delay=on`. The producer says it in a header; of several
@@ -21,6 +22,12 @@ public sealed interface DueTime {
     /// The header of a record that cancels earlier ones with the same key: those that are not due yet are not
     /// delivered, and neither is the record itself. The value of the header has no meaning.
     String CANCEL = "deliver-cancel";
+
+    /// The header that says where a cancellation applies: [#WHOLE_TOPIC] or [#OWN_PARTITION].
+    String CANCEL_SCOPE = "deliver-cancel-scope";
+
+    String WHOLE_TOPIC = "topic";
+    String OWN_PARTITION = "partition";
 
     /// A record may wait for so long.
     Duration MAX_DELAY = Duration.ofDays(3650);
@@ -47,6 +54,9 @@ public sealed interface DueTime {
         for (var header : record.headers()) {
             switch (header.key()) {
                 case CANCEL -> {
+                    if (!List.of("", WHOLE_TOPIC, OWN_PARTITION).contains(cancelScope(record)))
+                        return new Invalid("the header %s is '%s', not topic or partition"
+                                .formatted(CANCEL_SCOPE, cancelScope(record)));
                     return record.key() == null
                             ? new Invalid("a record with the header " + CANCEL + " needs a key")
                             : new Cancel();
@@ -75,6 +85,12 @@ public sealed interface DueTime {
         if (delayMs < 0)
             return new Invalid("the header %s is '%s', not a duration such as 30m".formatted(AFTER, after));
         return delayMs == 0 ? new Now() : at(nowMs + delayMs, nowMs);
+    }
+
+    /// The value of [#CANCEL_SCOPE]; empty without that header.
+    static String cancelScope(LogRecord record) {
+        for (var header : record.headers().reversed()) if (header.key().equals(CANCEL_SCOPE)) return text(header);
+        return "";
     }
 
     /// Whether a record [cancels][#CANCEL] others, if its topic has delays.

@@ -91,10 +91,12 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
         return timeMs <= (batch.hasProducerId() ? nowMs - DelaySchedule.RECOGNIZED_MS : nowMs);
     }
 
-    /// Only the key is stored: no limit of the topic applies to a cancellation.
+    /// Only the key and the scope are stored: no limit of the topic applies to a cancellation.
     private LogRecord cancellation(LogRecord record) {
-        return new LogRecord(record.offset(), nowMs, record.key(), null, List.of(new Header(DueTime.CANCEL, null)))
-                .copy();
+        var headers = new ArrayList<>(List.of(new Header(DueTime.CANCEL, null)));
+        var scope = DueTime.cancelScope(record);
+        if (!scope.isEmpty()) headers.add(new Header(DueTime.CANCEL_SCOPE, StandardCharsets.UTF_8.encode(scope)));
+        return new LogRecord(record.offset(), nowMs, record.key(), null, headers).copy();
     }
 
     private void addError(String reason) {

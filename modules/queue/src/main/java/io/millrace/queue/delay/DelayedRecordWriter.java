@@ -16,6 +16,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.LeaderAppends;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// Stores delayed records in `__delayed_records`, which it creates when it is needed for the first time. All
 /// records for one partition are stored in the same one.
 final class DelayedRecordWriter implements DelayedRecords {
+
+    /// Cancellations for further partitions wait.
+    private static final int MAX_PARTITIONS_AT_A_TIME = 16;
 
     private final AutoTopicCreator topicCreator;
     private final Function<Shard, BrokerClients> clients;
@@ -68,13 +72,45 @@ final class DelayedRecordWriter implements DelayedRecords {
                 batch.baseSequence(),
                 batch.isTransactional(),
                 batch.codec());
-        var entry = new Stored(target, caller.image().index(), source, records.size(), List.of());
-        // a leader whose disk is full has to recognize cancellations without decompressing them
-        int codec = records.stream().allMatch(DueTime::isCancellation) ? 0 : batch.codec();
         return topicCreator
                 .createInternal(caller, TopicNameRules.DELAYED_RECORDS)
-                .flatMap(code ->
-                        code == Errors.NONE ? write(caller, target, entry, records, codec) : Promise.completed(code));
+                .flatMap(code -> code == Errors.NONE
+                        ? cancelElsewhere(caller, target, batch.codec(), records)
+                        : Promise.completed(code))
+                .flatMap(
+                        code -> code == Errors.NONE ? store(caller, target, source, records) : Promise.completed(code));
+    }
+
+    /// Comes first: a failure makes the producer repeat its batch, which would cancel the batch's own later records if
+    /// they were stored already. The sequence numbers of the producer mean nothing in other partitions.
+    private Promise<Errors> cancelElsewhere(Shard caller, PartitionId target, int codec, List<LogRecord> records) {
+        var others = caller.image()
+                .topic(target.topicId())
+                .map(topic -> CancellationScope.of(caller.image(), topic, target.index())
+                        .elsewhere(records))
+                .orElse(Map.of());
+        var source = new SourceBatch(-1, (short) -1, -1, false, codec);
+        var limiter = new ConcurrencyLimiter(MAX_PARTITIONS_AT_A_TIME);
+        return Promise.allOf(
+                        others.entrySet(),
+                        other -> limiter.submit(
+                                () -> store(
+                                        caller,
+                                        new PartitionId(target.topicId(), other.getKey()),
+                                        source,
+                                        other.getValue()),
+                                () -> Errors.NOT_LEADER_OR_FOLLOWER))
+                .map(codes -> codes.stream()
+                        .filter(code -> code != Errors.NONE)
+                        .findFirst()
+                        .orElse(Errors.NONE));
+    }
+
+    private Promise<Errors> store(Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records) {
+        var entry = new Stored(target, caller.image().index(), source, records.size(), List.of());
+        // a leader whose disk is full has to recognize cancellations without decompressing them
+        int codec = records.stream().allMatch(DueTime::isCancellation) ? 0 : source.codec();
+        return write(caller, target, entry, records, codec);
     }
 
     @Override
