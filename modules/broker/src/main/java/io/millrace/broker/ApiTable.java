@@ -6,6 +6,7 @@ import io.millrace.broker.activity.ActivityHandler;
 import io.millrace.broker.activity.ClientListing;
 import io.millrace.broker.activity.ClientRecorder;
 import io.millrace.broker.activity.ConditionListing;
+import io.millrace.broker.activity.OffsetLookupsHandler;
 import io.millrace.broker.admin.AlterClientQuotasHandler;
 import io.millrace.broker.admin.AlterConfigsHandlers;
 import io.millrace.broker.admin.AlterPartitionReassignmentsHandler;
@@ -199,7 +200,10 @@ public final class ApiTable {
         var logOffsets = new ListOffsetsHandler(
                 lookup, FileTaskRunner.of(shardContext), shardContext.codecs().reader());
         var listOffsets = new DelayedRecordsHandler<>(
-                logOffsets, ListOffsetsResponseData::new, context.delayedQueries(), deletions);
+                new OffsetLookupsHandler(logOffsets, clients, shards, shardContext.clock()),
+                ListOffsetsResponseData::new,
+                context.delayedQueries(),
+                deletions);
         register(ApiKeys.LIST_OFFSETS, 1, 11, listOffsets);
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));

@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.disk.FileSlice;
 import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
@@ -13,13 +14,18 @@ import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.BrokerClient.Outcome.NoResponse;
 import io.millrace.rpc.BrokerClient.Outcome.Response;
 import io.millrace.wire.Request;
+import io.millrace.wire.ZeroCopyRecords;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Function;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Sends Kafka requests to this node's own handlers: a direct call without a connection or serialization.
 final class InProcessBrokerClient implements BrokerClient {
@@ -57,9 +63,23 @@ final class InProcessBrokerClient implements BrokerClient {
         row.handle(context, request).thenAccept(response -> {
             timer.cancel();
             context.releaseMemory();
+            if (response instanceof FetchResponseData fetched)
+                for (var topic : fetched.responses()) topic.partitions().forEach(InProcessBrokerClient::readFile);
             if (!outcome.isDone()) outcome.complete(new Response(response));
         });
         return outcome;
+    }
+
+    /// A response may be kept, so it must not refer to a file.
+    private static void readFile(FetchResponseData.PartitionData data) {
+        if (!(data.records() instanceof ZeroCopyRecords(var _, FileSlice file))) return;
+        try {
+            data.setRecords(MemoryRecords.readableRecords(file.readFully()));
+        } catch (IOException _) {
+            data.setRecords(MemoryRecords.EMPTY).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+        } finally {
+            file.release();
+        }
     }
 
     @Override

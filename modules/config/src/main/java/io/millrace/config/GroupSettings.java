@@ -3,6 +3,8 @@ package io.millrace.config;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of a group, under Kafka's names. Those of consumer groups apply to the consumer protocol
 /// (KIP-848), within the server's limits `group.consumer.min.*` and `group.consumer.max.*`, those of share groups
@@ -102,6 +104,8 @@ public final class GroupSettings {
             .doc("Whether the group gets the new partitions of a topic that has grown in key order only after the"
                     + " earlier records of their keys. With false it gives up that order.");
 
+    private static final Pattern CONSOLE_CONSUMER = Pattern.compile("console-consumer-[0-9]+");
+
     /// Every setting of a group.
     public static final List<ConfigKey<?>> ALL = List.of(
             CONSUMER_ASSIGNMENT_MS,
@@ -147,5 +151,13 @@ public final class GroupSettings {
         } catch (DateTimeParseException e) {
             return false; // the error message says what is allowed
         }
+    }
+
+    /// Whether a consumer group waits at splits. The groups that `kafka-console-consumer` names itself never
+    /// commit, so with `--from-beginning` they would wait for ever.
+    ///
+    /// @param value of [#SPLIT_WAIT]; null if the group has none
+    public static boolean waitsAtSplits(String group, @Nullable String value) {
+        return value == null ? !CONSOLE_CONSUMER.matcher(group).matches() : SPLIT_WAIT.parse(value);
     }
 }

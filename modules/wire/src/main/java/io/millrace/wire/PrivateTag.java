@@ -30,6 +30,7 @@ public enum PrivateTag {
 
     // ListOffsets, DeleteRecords
     DELAYED_RECORDS(20_000),
+    OFFSET_LOOKUPS(20_150),
 
     // Metadata
     REDRIVE_CHECK(20_002),

@@ -64,9 +64,7 @@ final class FirstOffsets {
             var topic = image.readableTopic(fetched.topicId())
                     .or(() -> image.readableTopic(fetched.name()))
                     .orElse(null);
-            if (topic == null
-                    || !(isKeptFor(response.groupId(), topic, image) || wasReading(response.groupId(), topic, image)))
-                continue;
+            if (topic == null || !appliesTo(response.groupId(), topic, image)) continue;
             for (var partition : fetched.partitions()) {
                 int index = partition.partitionIndex();
                 if (partition.errorCode() == Errors.NONE.code()
@@ -76,6 +74,10 @@ final class FirstOffsets {
             }
         }
         return kept;
+    }
+
+    static boolean appliesTo(String group, Topic topic, ClusterImage image) {
+        return isKeptFor(group, topic, image) || wasReading(group, topic, image);
     }
 
     /// A topic that is being restored has no leaders, so the group waits until the restore has set its offsets.

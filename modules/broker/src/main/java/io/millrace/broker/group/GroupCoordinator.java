@@ -11,6 +11,7 @@ import io.millrace.coordinator.group.state.GroupRecord.TransactionEnded;
 import io.millrace.coordinator.group.state.GroupRecordTimes;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
+import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
@@ -60,6 +61,7 @@ public final class GroupCoordinator
 
     private final PerShard<GroupLagMonitor> lagMonitors;
     private final PerShard<ShareGroupProgress> shareGroups;
+    private final PerShard<SplitWaitGauges> splitWaits;
     private final PerShard<BrokerClients> clients;
     private final ConsumerRetention consumerRetention;
     private final GroupHistory history;
@@ -71,7 +73,7 @@ public final class GroupCoordinator
         this.clients = BrokerClients.perShard(context, shards, "group lag");
         var fileTasks = FileTaskRunner.of(context);
         this.history = new GroupHistory(context.clock());
-        var kind = new Kind(history, config, fileTasks, shareStates, partitionEnds());
+        var kind = new Kind(history, config, fileTasks, shareStates, partitionEnds(), clients);
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
         var measuredOnNode = new AtomicInteger();
@@ -79,6 +81,7 @@ public final class GroupCoordinator
                 shards,
                 shard -> new GroupLagMonitor(shards, shard, context, logStarts, partitionEnds(), measuredOnNode));
         this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard));
+        this.splitWaits = new PerShard<>(shards, _ -> new SplitWaitGauges(context.metrics(), context.clock()));
         for (var shard : shards.all()) shard.loop().execute(() -> scheduleLagMeasurement(shard));
         this.consumerRetention =
                 new ConsumerRetention(context.nodeId(), shards, clients.all().getFirst(), context.metrics());
@@ -133,6 +136,7 @@ public final class GroupCoordinator
     public void close(Shard shard) {
         coordinators.close(shard);
         lagMonitors.of(shard).removeAll();
+        splitWaits.of(shard).refresh(List.of());
         consumerRetention.close(shard);
         clients.of(shard).close();
     }
@@ -193,6 +197,7 @@ public final class GroupCoordinator
             }
             lagMonitors.of(shard).startRound(sources);
             progress.refresh(coordinated);
+            splitWaits.of(shard).refresh(coordinated);
         });
     }
 
@@ -201,7 +206,8 @@ public final class GroupCoordinator
             GroupCoordinatorConfig config,
             FileTaskRunner fileTasks,
             ShareStateStore shareStates,
-            PartitionEnds ends)
+            PartitionEnds ends,
+            PerShard<BrokerClients> clients)
             implements CoordinatorKind<GroupStateMachine, GroupCommand, GroupRecord, GroupResponse> {
 
         @Override
@@ -276,7 +282,9 @@ public final class GroupCoordinator
         @Override
         public TaskExecutor<GroupCommand> taskExecutor(
                 Shard shard, PartitionId partition, int epoch, BooleanSupplier isClosed) {
-            return new GroupTaskExecutor(shard, fileTasks, shareStates, ends);
+            var tasks = new GroupTaskExecutor(shard, fileTasks, shareStates, ends);
+            var splits = new SplitQueries(shard, clients.of(shard));
+            return task -> task instanceof GroupTask.SplitQuery query ? splits.run(query) : tasks.run(task);
         }
     }
 }

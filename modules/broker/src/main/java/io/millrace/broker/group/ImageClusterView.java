@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -27,23 +28,31 @@ import org.jspecify.annotations.Nullable;
 record ImageClusterView(ClusterImage image) implements ClusterView {
 
     /// Returns the command that notifies groups of a new image, or empty if the image changes neither partitions
-    /// nor group settings.
+    /// nor splits nor group settings.
     static Optional<MetadataChanged> metadataChanged(ClusterImage image, ImageDelta delta) {
         var topics = new TreeSet<String>();
         delta.created().forEach(topic -> topics.add(topic.name()));
         delta.deleted().forEach(topic -> topics.add(topic.name()));
+        var grown = new TreeMap<String, Integer>();
+        boolean hasSplitChanged = false;
         for (var changed : delta.changed()) {
+            hasSplitChanged |= !changed.before().splits().equals(changed.now().splits());
             if (hasSameReplicas(changed.before(), changed.now())) continue;
-            topics.add(changed.now().name());
-            for (var view : image.viewsOf(changed.now().id())) topics.add(view.name());
+            var names = new ArrayList<>(List.of(changed.now().name()));
+            for (var view : image.viewsOf(changed.now().id())) names.add(view.name());
+            topics.addAll(names);
+            if (changed.now().splits().all().size()
+                    > changed.before().splits().all().size())
+                for (var name : names)
+                    grown.put(name, changed.before().partitions().size());
         }
         delta.createdViews().forEach(view -> topics.add(view.name()));
         delta.deletedViews().forEach(view -> topics.add(view.name()));
         if (delta.levelChanged()) image.views().forEach(view -> topics.add(view.name()));
         boolean hasGroupSettings =
                 delta.configs().stream().anyMatch(resource -> resource.kind() == ConfigResource.Kind.GROUP);
-        if (topics.isEmpty() && !hasGroupSettings) return Optional.empty();
-        return Optional.of(new MetadataChanged(new ImageClusterView(image), topics));
+        if (topics.isEmpty() && !hasSplitChanged && !hasGroupSettings) return Optional.empty();
+        return Optional.of(new MetadataChanged(new ImageClusterView(image), topics, grown));
     }
 
     /// Compares partition counts and replicas only: assignments do not depend on leaders or the ISR.
@@ -87,7 +96,12 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
     private Topic toTopic(io.millrace.metadata.image.Topic topic) {
         int partitions = topic.partitions().size();
         boolean isView = image.view(topic.id()).isPresent();
-        return new Topic(topic.name(), topic.id(), new GroupSpec.Topic(partitions, racks(topic.partitions())), isView);
+        return new Topic(
+                topic.name(),
+                topic.id(),
+                new GroupSpec.Topic(partitions, racks(topic.partitions())),
+                isView,
+                topic.splits());
     }
 
     /// The racks of each partition's replicas; empty if no node has a rack.
@@ -130,6 +144,11 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
     @Override
     public Map<String, String> settings(String group) {
         return image.config(ConfigResource.group(group));
+    }
+
+    @Override
+    public boolean waitsAtSplits(String group) {
+        return GroupSettings.waitsAtSplits(group, settings(group).get(GroupSettings.SPLIT_WAIT.name()));
     }
 
     private static int intConfig(Map<String, String> configs, ConfigKey<Integer> key) {

@@ -97,6 +97,7 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
     private static GroupCommand result(GroupTask task) {
         return switch (task) {
             case GroupTask.Computation computation -> GroupTaskRunner.run(computation);
+            case GroupTask.SplitQuery query -> throw new AssertionError("no leader answers " + query);
             case GroupTask.CreateShareState creation -> new ShareStateCreated(creation.group(), creation.partitions());
             case GroupTask.DeleteShareState deletion -> {
                 var codes = new HashMap<Uuid, Errors>();

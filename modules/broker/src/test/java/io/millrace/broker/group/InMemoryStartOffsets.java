@@ -71,4 +71,9 @@ final class InMemoryStartOffsets implements ShareStateStore {
     public Promise<Errors> delete(Shard caller, SharePartition partition) {
         throw new UnsupportedOperationException("the group coordinator deletes");
     }
+
+    @Override
+    public Promise<Boolean> hasFinished(Shard caller, SharePartition partition) {
+        return Promise.completed(false);
+    }
 }

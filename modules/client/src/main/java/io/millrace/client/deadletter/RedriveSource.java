@@ -32,7 +32,8 @@ record RedriveSource(
         return partitions > 0;
     }
 
-    /// The partition to which a record goes back: its former partition, unless its key is known to belong elsewhere.
+    /// The partition to which a record goes back: its former partition, unless its key is known to belong
+    /// elsewhere.
     ///
     /// @param former -1 if it is unknown, or does not exist any more
     /// @param offset where the record was in that partition

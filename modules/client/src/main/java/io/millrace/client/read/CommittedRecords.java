@@ -1,5 +1,6 @@
 package io.millrace.client.read;
 
+import io.millrace.wire.CommittedBatches;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;

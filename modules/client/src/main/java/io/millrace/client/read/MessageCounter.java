@@ -6,6 +6,7 @@ import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.wire.CommittedBatches;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

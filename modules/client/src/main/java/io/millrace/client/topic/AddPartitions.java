@@ -23,7 +23,8 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartiti
 /// Gives a topic more partitions.
 ///
 /// @param keepsOrder     whether every key is to stay in order
-/// @param awaitsSettings whether the cluster would refuse it until an earlier step has changed the topic's settings
+/// @param awaitsSettings whether the cluster would refuse it until an earlier step has changed the topic's
+///                       settings
 public record AddPartitions(String topic, int from, int to, boolean keepsOrder, boolean awaitsSettings)
         implements Step {
 

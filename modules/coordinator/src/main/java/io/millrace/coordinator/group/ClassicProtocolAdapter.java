@@ -115,6 +115,7 @@ final class ClassicProtocolAdapter {
         var owned = ProtocolMigrationRules.toPartitionSet(update.cluster(), subscription.owned());
         var after = ConsumerHeartbeatRules.updateMember(update, before, metadata, owned);
         update.startSession(after);
+        ConsumerHeartbeatRules.awaitSplits(update, after);
         var group = update.group().id();
         var timer = TimerKeys.memberSync(group, after.id());
         update.setTimer(timer, options.rebalanceTimeoutMs(), new SessionTimeout(group, after.id()));
@@ -165,6 +166,7 @@ final class ClassicProtocolAdapter {
         if (code != Errors.NONE || member == null) return HeartbeatRules.refused(heartbeat, code);
         var update = new ConsumerGroupUpdate(group, context);
         update.startSession(member);
+        ConsumerHeartbeatRules.awaitSplits(update, member);
         var currentAssignment = member.currentAssignment();
         boolean mustRejoin = currentAssignment.epoch() < group.assignment().epoch()
                 || TargetAssignmentRules.isDue(update)

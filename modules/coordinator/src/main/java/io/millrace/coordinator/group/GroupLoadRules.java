@@ -5,6 +5,7 @@ import io.millrace.coordinator.group.classic.HeartbeatRules;
 import io.millrace.coordinator.group.classic.RebalanceRules;
 import io.millrace.coordinator.group.consumer.RegexSubscriptionRules;
 import io.millrace.coordinator.group.offset.OffsetExpirationRules;
+import io.millrace.coordinator.group.split.GrowthRules;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.ConsumerGroupMember;
@@ -29,7 +30,6 @@ import io.millrace.model.statemachine.Effect;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -95,21 +95,29 @@ final class GroupLoadRules {
         return update.decision();
     }
 
-    /// Updates all groups with server-side assignment, because cluster changes were not tracked for a while.
+    /// Updates all groups, because cluster changes were not tracked for a while.
     static Decision<GroupCommand, GroupRecord, GroupResponse> refreshAll(Collection<Group> groups, Context context) {
-        return refresh(groups, context, _ -> true, RegexSubscriptionRules::resolveAll);
+        return refresh(groups, context, _ -> true, RegexSubscriptionRules::resolveAll)
+                .and(groups.stream()
+                        .map(group -> GrowthRules.onLoaded(group, context))
+                        .toList());
     }
 
-    /// Updates groups that subscribe to one of these topics, which have changed.
+    /// Updates the groups that read a changed topic. Uses the newest metadata: a change that had to be retried can
+    /// arrive after a later one.
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
-            Collection<Group> groups, Set<String> topics, Context context) {
+            Collection<Group> groups, GroupCommand.MetadataChanged changed, Context before) {
+        boolean isStale = before.cluster().version() > changed.cluster().version();
+        var context = isStale ? before : new Context(changed.cluster(), before.config(), before.nowMs());
+        var topics = changed.topics();
         return refresh(
-                groups,
-                context,
-                group -> (group instanceof ConsumerGroup consumers
-                                && !consumers.regexUserCounts().isEmpty())
-                        || topics.stream().anyMatch(group::isSubscribedTo),
-                update -> RegexSubscriptionRules.onTopicsChanged(update, topics));
+                        groups,
+                        context,
+                        group -> (group instanceof ConsumerGroup consumers
+                                        && !consumers.regexUserCounts().isEmpty())
+                                || topics.stream().anyMatch(group::isSubscribedTo),
+                        update -> RegexSubscriptionRules.onTopicsChanged(update, topics))
+                .and(GrowthRules.onGrown(groups, changed.grown(), context));
     }
 
     /// Increments the epoch of groups whose subscribed topics have changed.

@@ -5,19 +5,19 @@ import io.millrace.coordinator.group.classic.HeartbeatRules;
 import io.millrace.coordinator.group.classic.JoinGroupRules;
 import io.millrace.coordinator.group.classic.LeaveGroupRules;
 import io.millrace.coordinator.group.classic.RebalanceRules;
-import io.millrace.coordinator.group.classic.SyncGroupRules;
 import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
 import io.millrace.coordinator.group.consumer.ConsumerHeartbeatValidation;
 import io.millrace.coordinator.group.consumer.RegexSubscriptionRules;
 import io.millrace.coordinator.group.offset.DeletedUnreadRules;
 import io.millrace.coordinator.group.offset.GroupPositionRules;
-import io.millrace.coordinator.group.offset.OffsetCommitRules;
 import io.millrace.coordinator.group.offset.OffsetDeletionRules;
 import io.millrace.coordinator.group.offset.OffsetExpirationRules;
-import io.millrace.coordinator.group.offset.OffsetFetchRules;
 import io.millrace.coordinator.group.offset.OpenTransactions;
 import io.millrace.coordinator.group.share.ShareGroupRules;
 import io.millrace.coordinator.group.share.ShareHeartbeatRules;
+import io.millrace.coordinator.group.split.ClassicSplitRules;
+import io.millrace.coordinator.group.split.SplitWaitRules;
+import io.millrace.coordinator.group.split.StartOffsetRules;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.CommittedOffset;
@@ -79,6 +79,8 @@ import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.group.state.ShareGroupCommand;
 import io.millrace.coordinator.group.state.ShareGroupRecord;
 import io.millrace.coordinator.group.state.ShareGroupRecord.ShareGroupMetadata;
+import io.millrace.coordinator.group.state.SplitCommand;
+import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.coordinator.group.state.StatePartitions;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand;
@@ -138,7 +140,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case Sync sync -> sync(sync, nowMs);
             case Leave leave -> leave(leave, nowMs);
             case GroupCommand.Rejoin all -> RejoinRules.decide(groups.get(all.group()), all, context(nowMs), this);
-            case FetchOffsets fetch -> OffsetFetchRules.decide(groups.get(fetch.group()), fetch);
+            case FetchOffsets fetch -> StartOffsetRules.fetch(groups.get(fetch.group()), fetch, context(nowMs));
+            case SplitCommand split -> SplitWaitRules.decide(groups.get(split.group()), split, context(nowMs));
             case FindPositions find -> GroupPositionRules.decide(groups, find);
             case DeleteOffsets deletion -> OffsetDeletionRules.decide(groups.get(deletion.group()), deletion);
             case Describe describe -> GroupDescriptions.decide(groups.get(describe.group()), describe);
@@ -148,7 +151,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case GroupCommand.LogStartsSeen seen -> DeletedUnreadRules.decide(groups.get(seen.group()), seen);
             case RefreshMetadata _ -> GroupLoadRules.refreshAll(groups.values(), context(nowMs));
             case Loaded(var cluster) -> GroupLoadRules.decide(groups.values(), new Context(cluster, config, nowMs));
-            case MetadataChanged changed -> metadataChanged(changed, nowMs);
+            case MetadataChanged changed ->
+                cluster == null ? Decision.empty() : GroupLoadRules.decide(groups.values(), changed, context(nowMs));
             case ConsumerGroupHeartbeat heartbeat -> consumerGroupHeartbeat(heartbeat, nowMs);
             case DescribeConsumers describe ->
                 GroupDescriptions.decide(groups.get(describe.group()), describe, context(nowMs));
@@ -159,7 +163,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
                 ProtocolMigrationRules.convertEmpty(group, join, context(nowMs));
             case StreamsGroupCommand streams ->
                 StreamsGroupRules.decide(groups.get(streams.group()), streams, context(nowMs), isFull());
-            case AssignmentComputed assigned -> assignmentComputed(assigned, nowMs);
+            case AssignmentComputed assigned ->
+                TargetAssignmentRules.decide(groups.get(assigned.task().group()), assigned, context(nowMs));
             case RegexesResolved matched ->
                 updateConsumerGroup(
                         matched.group(), nowMs, update -> RegexSubscriptionRules.onResolved(update, matched));
@@ -181,6 +186,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     public void apply(GroupRecord record) {
         if (record instanceof TransactionEnded) change(record); // of several groups
         else memory.track(groups, record.group(), () -> change(record));
+        if (groups.get(record.group()) instanceof Group group && group.isEmpty())
+            group.offsets().forgetSplitProgress();
     }
 
     private void change(GroupRecord record) {
@@ -204,6 +211,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case ShareStateTask(var group, boolean hasStarted) -> {
                 if (groups.get(group) instanceof ShareGroup shareGroup) shareGroup.onStateTask(hasStarted);
             }
+            case SplitRecord split -> offsets(record).apply(split);
             case ClusterViewChanged(var newCluster) -> cluster = newCluster;
             case MemberChanged changed -> classicGroup(record).put(changed.member());
             case MemberRemoved removed -> classicGroup(record).remove(removed.memberId());
@@ -231,6 +239,12 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
                         offsets.forEach((partition, offset) -> reader.onOffset(id, topic, partition, offset)));
     }
 
+    /// Whether partitions are withheld from a group until it has passed a split.
+    public boolean waitsAtSplit(String id) {
+        return groups.get(id) instanceof Group group
+                && group.offsets().splitProgress().currentWait() != null;
+    }
+
     /// A copy of the ids of all groups.
     public List<String> groupIds() {
         return List.copyOf(groups.keySet());
@@ -250,7 +264,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
 
     private Decision<GroupCommand, GroupRecord, GroupResponse> heartbeat(Heartbeat heartbeat, long nowMs) {
         return switch (groups.get(heartbeat.group())) {
-            case ClassicGroup group -> HeartbeatRules.decide(group, heartbeat);
+            case ClassicGroup group -> ClassicSplitRules.heartbeat(group, heartbeat, context(nowMs));
             case ConsumerGroup group -> ClassicProtocolAdapter.decide(group, heartbeat, context(nowMs));
             case ShareGroup _, StreamsGroup _ -> HeartbeatRules.refused(heartbeat, Errors.UNKNOWN_MEMBER_ID);
             case null -> {
@@ -286,22 +300,6 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
         };
     }
 
-    /// Ignored if the group no longer exists.
-    private Decision<GroupCommand, GroupRecord, GroupResponse> assignmentComputed(
-            AssignmentComputed assigned, long nowMs) {
-        if (!(groups.get(assigned.task().group()) instanceof ServerAssignedGroup<?> group)) return Decision.empty();
-        var update = group.newUpdate(context(nowMs));
-        TargetAssignmentRules.onAssigned(update, assigned);
-        return update.decision();
-    }
-
-    /// Uses the newest metadata: a change that had to be retried can arrive after a later one.
-    private Decision<GroupCommand, GroupRecord, GroupResponse> metadataChanged(MetadataChanged changed, long nowMs) {
-        if (cluster == null) return Decision.empty();
-        var newest = cluster.version() > changed.cluster().version() ? cluster : changed.cluster();
-        return GroupLoadRules.decide(groups.values(), changed.topics(), new Context(newest, config, nowMs));
-    }
-
     /// Applies `rule` to a consumer group; ignored if the group no longer exists.
     private Decision<GroupCommand, GroupRecord, GroupResponse> updateConsumerGroup(
             String id, long nowMs, Consumer<ConsumerGroupUpdate> rule) {
@@ -327,7 +325,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             return JoinGroupRules.refused(join, Errors.INVALID_SESSION_TIMEOUT, memberId);
         }
         return switch (groups.get(join.group())) {
-            case ClassicGroup group -> JoinGroupRules.decide(group, true, join, nowMs, config);
+            case ClassicGroup group -> ClassicSplitRules.join(group, join, context(nowMs));
             case ConsumerGroup group
             when group.isEmpty() -> ProtocolMigrationRules.convertEmpty(group, join, context(nowMs));
             case ConsumerGroup group -> ClassicProtocolAdapter.decide(group, join, context(nowMs));
@@ -345,7 +343,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     private Decision<GroupCommand, GroupRecord, GroupResponse> sync(Sync sync, long nowMs) {
         if (sync.group().isEmpty()) return refused(sync.token(), Errors.INVALID_GROUP_ID);
         return switch (groups.get(sync.group())) {
-            case ClassicGroup group -> SyncGroupRules.decide(group, sync, nowMs, config);
+            case ClassicGroup group -> ClassicSplitRules.sync(group, sync, context(nowMs));
             case ConsumerGroup group -> ClassicProtocolAdapter.decide(group, sync, context(nowMs));
             case ShareGroup _, StreamsGroup _ -> refused(sync.token(), Errors.UNKNOWN_MEMBER_ID);
             case null -> refused(sync.token(), Errors.UNKNOWN_MEMBER_ID);
@@ -371,7 +369,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
                 && openTransactions.size() + commit.offsets().size() > MAX_PENDING_OFFSETS) {
             return refused(commit.token(), Errors.COORDINATOR_NOT_AVAILABLE);
         }
-        return OffsetCommitRules.decide(group, commit, nowMs, config);
+        return StartOffsetRules.commit(group, commit, context(nowMs));
     }
 
     private Decision<GroupCommand, GroupRecord, GroupResponse> sessionTimeout(SessionTimeout timeout, long nowMs) {

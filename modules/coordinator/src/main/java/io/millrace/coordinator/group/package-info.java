@@ -14,9 +14,9 @@
 /// - **Thread** that of its host; nothing is shared.
 ///
 /// Read [GroupStateMachine] first: it chooses the rules for each command. The package `state` has the groups, and
-/// the commands, records and responses. The rules are in `classic`, `consumer`, `share`, `streams` and `offset`.
-/// Rules for several protocols are here: [ProtocolMigrationRules], [ClassicProtocolAdapter], [ConsumerLeaveRules],
-/// [GroupDescriptions] and [GroupLoadRules].
+/// the commands, records and responses. The rules are in `classic`, `consumer`, `share`, `streams`, `offset` and
+/// `split`. Rules for several protocols are here: [ProtocolMigrationRules], [ClassicProtocolAdapter],
+/// [ConsumerLeaveRules], [GroupDescriptions] and [GroupLoadRules].
 @NullMarked
 package io.millrace.coordinator.group;
 

@@ -69,6 +69,11 @@ final class ClassicConsumer {
         return joins;
     }
 
+    /// As after a change of its metadata.
+    void rejoin() {
+        mustJoin = true;
+    }
+
     /// Pending requests will not be answered.
     void lostConnection() {
         if (token >= 0) mustJoin = true;
@@ -88,8 +93,8 @@ final class ClassicConsumer {
         } else if (mustJoin) {
             join(shard);
         } else {
-            var response = shard.call(GroupStateMachineHost.heartbeat(memberRef(), generation));
-            if (!(response instanceof Done)) refused(response);
+            token = shard.send(GroupStateMachineHost.heartbeat(memberRef(), generation));
+            if (!shard.isWaiting(token)) onResponse(shard, cluster, shard.response(token));
         }
     }
 
@@ -127,7 +132,7 @@ final class ClassicConsumer {
                 var topic = clusterAtSync.topic(partition.topic());
                 if (topic != null) topicIds.add(topic.id());
             }
-        } else {
+        } else if (!(response instanceof Done)) {
             refused(response);
         }
     }

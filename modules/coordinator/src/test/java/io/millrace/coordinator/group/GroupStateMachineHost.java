@@ -135,6 +135,7 @@ public final class GroupStateMachineHost {
             submit(
                     switch (tasks.remove()) {
                         case GroupTask.Computation computation -> GroupTaskRunner.run(computation);
+                        case GroupTask.SplitQuery query -> throw new AssertionError("the test must answer " + query);
                         case GroupTask.CreateShareState task ->
                             new ShareGroupCommand.ShareStateCreated(task.group(), task.partitions());
                         case GroupTask.DeleteShareState task ->

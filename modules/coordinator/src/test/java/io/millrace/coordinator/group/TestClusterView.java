@@ -2,6 +2,8 @@ package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.assign.GroupSpec;
 import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.model.Split;
+import io.millrace.model.Splits;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +26,26 @@ public record TestClusterView(long version, Map<String, Topic> topics, Times tim
         var next = new TreeMap<>(topics);
         var before = next.remove(name);
         var id = before == null ? new Uuid(name.hashCode(), version) : before.id();
-        if (partitions > 0) next.put(name, new Topic(name, id, new GroupSpec.Topic(partitions, racks), false));
+        if (partitions > 0)
+            next.put(name, new Topic(name, id, new GroupSpec.Topic(partitions, racks), false, Splits.NONE));
         return new TestClusterView(version + 1, next, times);
     }
 
     public TestClusterView withView(String name, int partitions) {
         var next = new TreeMap<>(topics);
         var spec = new GroupSpec.Topic(partitions, List.of());
-        next.put(name, new Topic(name, new Uuid(name.hashCode(), version), spec, true));
+        next.put(name, new Topic(name, new Uuid(name.hashCode(), version), spec, true, Splits.NONE));
+        return new TestClusterView(version + 1, next, times);
+    }
+
+    /// Adds or changes splits of a topic, which grows accordingly.
+    public TestClusterView with(String name, List<Split> changed) {
+        var next = new TreeMap<>(topics);
+        next.computeIfPresent(name, (_, topic) -> {
+            var splits = topic.splits().with(changed);
+            return new Topic(
+                    name, topic.id(), new GroupSpec.Topic(splits.all().getLast().to(), List.of()), false, splits);
+        });
         return new TestClusterView(version + 1, next, times);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.model.statemachine;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /// What [StateMachine#decide] returns: the records to commit, and the effects to execute once they are applied.
@@ -13,6 +14,16 @@ public record Decision<C, R, A>(List<R> records, List<Effect<C, A>> effects) {
 
     public static <C, R, A> Decision<C, R, A> empty() {
         return new Decision<>(List.of(), List.of());
+    }
+
+    /// This decision, followed by others that do not depend on it.
+    public Decision<C, R, A> and(List<Decision<C, R, A>> others) {
+        var all = new Decision<>(new ArrayList<>(records), new ArrayList<>(effects));
+        for (var other : others) {
+            all.records.addAll(other.records);
+            all.effects.addAll(other.effects);
+        }
+        return all;
     }
 
     /// Changes nothing, and responds to the command with this token.

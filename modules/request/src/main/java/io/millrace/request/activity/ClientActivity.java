@@ -4,9 +4,11 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.quota.AppliedQuota;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.OffsetLookups;
 import io.millrace.model.activity.ReaderReport;
 import io.millrace.model.activity.Throttling;
 import java.time.Duration;
@@ -34,6 +36,7 @@ public final class ClientActivity {
 
     static final int MAX_ERRORS = 8;
     private static final int MAX_GROUPS = 4;
+    private static final int MAX_LOOKUPS = 256;
     private static final int MAX_MESSAGE_CHARS = 300;
 
     /// Longer names are not remembered. A part of a name could be the name of something with other rights.
@@ -43,6 +46,12 @@ public final class ClientActivity {
     private static final long NO_TIME = Long.MIN_VALUE;
 
     private record Occurrences(String message, long count, long latestNs) {}
+
+    /// See [OffsetLookups].
+    private record Lookups(long end, long endNs, long otherNs) {
+
+        static final Lookups NONE = new Lookups(-1, NO_TIME, NO_TIME);
+    }
 
     private final ClientIdentity identity;
     private final long firstNs;
@@ -59,6 +68,7 @@ public final class ClientActivity {
 
     private final SequencedSet<String> soughtGroups = new LinkedHashSet<>();
     private final FirstOffsets firstOffsets = new FirstOffsets();
+    private final SequencedMap<PartitionId, Lookups> lookups = new LinkedHashMap<>();
     private int connections;
 
     /// The connections that have fetched.
@@ -135,6 +145,26 @@ public final class ClientActivity {
         firstOffsets.onFetch(topic, partition, offset);
     }
 
+    public boolean hasFetched(PartitionId partition) {
+        return firstOffsets.of(partition.topicId()).containsKey(partition.index());
+    }
+
+    /// ListOffsets has told the client the end of a partition.
+    public void onEndLookup(PartitionId partition, long end, long nowNs) {
+        remember(partition, new Lookups(end, nowNs, lookups.getOrDefault(partition, Lookups.NONE).otherNs));
+    }
+
+    /// The client has asked for another offset than the end.
+    public void onOtherLookup(PartitionId partition, long nowNs) {
+        var earlier = lookups.getOrDefault(partition, Lookups.NONE);
+        remember(partition, new Lookups(earlier.end, earlier.endNs, nowNs));
+    }
+
+    public OffsetLookups lookups(PartitionId partition, long nowNs) {
+        var known = lookups.getOrDefault(partition, Lookups.NONE);
+        return new OffsetLookups(known.end, ageMs(known.endNs, nowNs), ageMs(known.otherNs, nowNs));
+    }
+
     /// What the client has to do with a group and its topics; empty if nothing.
     public Optional<ReaderReport> reportReading(String group, List<Topic> topics) {
         var offsets = new TreeMap<String, Map<Integer, Long>>();
@@ -146,6 +176,11 @@ public final class ClientActivity {
         return seeksGroup || !offsets.isEmpty()
                 ? Optional.of(new ReaderReport(identity, seeksGroup, offsets))
                 : Optional.empty();
+    }
+
+    private void remember(PartitionId partition, Lookups latest) {
+        lookups.putLast(partition, latest);
+        if (lookups.size() > MAX_LOOKUPS) lookups.pollFirstEntry();
     }
 
     private static <T> void remember(SequencedSet<T> known, T entry, int max) {

@@ -35,6 +35,11 @@ public final class ConnectedClient {
         return activity;
     }
 
+    /// The entry of the latest request; null if there is none.
+    public @Nullable ClientActivity activity() {
+        return activity;
+    }
+
     /// The request is a fetch.
     public void onFetch(int maxWaitMs, long nowNs) {
         if (activity == null) return;

@@ -56,6 +56,14 @@ public final class JoinGroupRules {
         return rules.update.decision();
     }
 
+    /// Answers a member of a stable group with the current generation. Its SyncGroup gets the current assignment.
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> withoutRebalance(
+            ClassicGroupUpdate update, ClassicGroupMember member, Join join) {
+        update.startSession(member);
+        update.reply(join.token(), RebalanceRules.joinResponse(update, member, false));
+        return update.decision();
+    }
+
     public static Decision<GroupCommand, GroupRecord, GroupResponse> refused(Join join, Errors code, String memberId) {
         return Decision.reply(join.token(), new JoinRefused(code, memberId));
     }

@@ -18,9 +18,13 @@ import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
+import io.millrace.coordinator.group.state.SplitCommand;
+import io.millrace.coordinator.group.state.SplitProgress;
+import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.coordinator.group.state.TargetAssignmentRules;
 import io.millrace.coordinator.group.state.TimerKeys;
 import io.millrace.model.statemachine.Decision;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -86,9 +90,25 @@ public final class ConsumerHeartbeatRules {
         }
         var assignment = sendAssignment ? after.currentAssignment().assigned().partitions() : null;
         int intervalMs = update.times().heartbeatIntervalMs();
+        var wait = awaitSplits(update, after);
+        if (wait != null)
+            intervalMs = Math.min(intervalMs, wait.intervalMs(update.context().nowMs()));
         int epoch = after.currentAssignment().epoch();
         update.reply(heartbeat.token(), new HeartbeatAccepted(after.id(), epoch, intervalMs, assignment));
         return null;
+    }
+
+    /// The wait of the group, which begins now if necessary; null if nothing is withheld from this member.
+    public static SplitProgress.@Nullable Wait awaitSplits(ConsumerGroupUpdate update, ConsumerGroupMember member) {
+        if (member.currentAssignment().state() == State.STABLE
+                || update.withheld(member).isEmpty()) return null;
+        var wait = update.group().offsets().splitProgress().currentWait();
+        if (wait != null) return wait;
+        var group = update.group().id();
+        wait = new SplitProgress.Wait(update.context().nowMs(), Set.of(), false);
+        update.addEphemeral(new SplitRecord.WaitChanged(group, wait));
+        update.setTimer(TimerKeys.splits(group), 0, new SplitCommand.CheckSplits(group));
+        return wait;
     }
 
     private static boolean isKnown(ConsumerGroupUpdate update, GroupCommand.MemberRef memberRef) {

@@ -65,9 +65,32 @@ public final class ConsumerProtocolCodec {
         }
     }
 
+    /// The partitions that a leader assigned, whatever its user data. Null if unreadable.
+    public static @Nullable Map<String, Set<Integer>> parsePartitions(OpaqueBytes assignment) {
+        var in = ByteBuffer.wrap(assignment.bytes());
+        try {
+            return in.getShort() < 0 ? null : readPartitions(in);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return null; // unreadable bytes
+        }
+    }
+
+    /// A readable assignment with other partitions. Its version, its user data and all later fields stay.
+    public static OpaqueBytes withPartitions(OpaqueBytes assignment, Map<String, Set<Integer>> partitions) {
+        var in = ByteBuffer.wrap(assignment.bytes());
+        int version = in.getShort();
+        readPartitions(in);
+        return encodeAssignment(version, partitions, in);
+    }
+
     /// Encodes an assignment as a leader would.
     public static OpaqueBytes encodeAssignment(int version, Map<String, Set<Integer>> partitions) {
-        int size = Short.BYTES + 2 * Integer.BYTES;
+        var noUserData = ByteBuffer.allocate(Integer.BYTES).putInt(0, -1);
+        return encodeAssignment(version, partitions, noUserData);
+    }
+
+    private static OpaqueBytes encodeAssignment(int version, Map<String, Set<Integer>> partitions, ByteBuffer rest) {
+        int size = Short.BYTES + Integer.BYTES + rest.remaining();
         for (var topic : partitions.entrySet()) {
             int nameBytes = topic.getKey().getBytes(StandardCharsets.UTF_8).length;
             size += Short.BYTES
@@ -80,8 +103,7 @@ public final class ConsumerProtocolCodec {
             out.putShort((short) name.length).put(name).putInt(numbers.size());
             for (int number : numbers) out.putInt(number);
         });
-        out.putInt(-1); // no user data
-        return OpaqueBytes.of(out.array());
+        return OpaqueBytes.of(out.put(rest).array());
     }
 
     private static Map<String, Set<Integer>> readPartitions(ByteBuffer in) {

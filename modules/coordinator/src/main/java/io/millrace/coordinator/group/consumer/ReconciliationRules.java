@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///      +---------------------- no other member holds its target partitions ------------------+
 /// ```
 /// The member must first revoke partitions. Until then it stays in its epoch and gets no new ones. Then it gets
-/// those that no other member holds, and the rest later. So a partition never has two owners.
+/// those that no other member holds, and the rest later. So a partition never has two owners. A partition
+/// that the `SplitGate` withholds is awaited in the same way.
 public final class ReconciliationRules {
 
     private ReconciliationRules() {}
@@ -63,12 +64,14 @@ public final class ReconciliationRules {
 
         int epoch = update.assignment().epoch();
         var free = new TreeMap<Uuid, Set<Integer>>();
+        var withheld = update.withheld(member);
         boolean isComplete = true;
         for (var topic : target.byTopic().entrySet()) {
             var freeOfTopic = new TreeSet<Integer>();
             for (int partition : topic.getValue()) {
                 if (kept.holds(topic.getKey(), partition)) continue;
-                if (update.isFree(topic.getKey(), partition, member.id())) freeOfTopic.add(partition);
+                if (update.isFree(topic.getKey(), partition, member.id())
+                        && !withheld.contains(topic.getKey(), partition)) freeOfTopic.add(partition);
                 else isComplete = false;
             }
             free.put(topic.getKey(), freeOfTopic);
@@ -93,14 +96,16 @@ public final class ReconciliationRules {
         return owned == null || partitions.holdsAny(owned);
     }
 
-    /// Whether all target partitions that a classic member still lacks are free.
+    /// Whether all target partitions that a classic member still lacks are free. Withheld partitions do not count,
+    /// but it must have something to gain.
     public static boolean isTargetFree(ConsumerGroupUpdate update, ConsumerGroupMember member) {
-        for (var topic : update.target(member.id()).byTopic().entrySet()) {
-            for (int partition : topic.getValue()) {
-                if (!member.currentAssignment().assigned().holds(topic.getKey(), partition)
-                        && !update.isFree(topic.getKey(), partition, member.id())) return false;
-            }
-        }
-        return true;
+        var withheld = update.withheld(member);
+        var lacking = update.target(member.id())
+                .without(member.currentAssignment().assigned().partitions())
+                .without(withheld);
+        for (var topic : lacking.byTopic().entrySet())
+            for (int partition : topic.getValue())
+                if (!update.isFree(topic.getKey(), partition, member.id())) return false;
+        return withheld.isEmpty() || !lacking.isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.offset;
 
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -12,6 +13,7 @@ import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.TopicPartitions;
+import io.millrace.model.PartitionId;
 import io.millrace.model.statemachine.Decision;
 import java.util.ArrayList;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,7 +24,8 @@ public final class OffsetFetchRules {
 
     private OffsetFetchRules() {}
 
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, FetchOffsets fetch) {
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
+            @Nullable Group group, FetchOffsets fetch, long nowMs) {
         var reader = fetch.reader();
         var code = Errors.NONE;
         if (reader != null && group instanceof ConsumerGroup consumers) code = check(consumers, reader);
@@ -31,7 +34,7 @@ public final class OffsetFetchRules {
         var fetched = new ArrayList<FetchedOffset>();
         if (fetch.topics() != null) {
             for (var topic : fetch.topics()) {
-                for (int partition : topic.partitions()) fetched.add(fetchedOffset(group, topic, partition));
+                for (int partition : topic.partitions()) fetched.add(fetchedOffset(group, topic, partition, nowMs));
             }
         } else if (group != null) {
             group.offsets()
@@ -56,10 +59,20 @@ public final class OffsetFetchRules {
     }
 
     /// A topic that was deleted and created again does not get the offsets of the old one.
-    private static FetchedOffset fetchedOffset(@Nullable Group group, TopicPartitions topic, int partition) {
+    private static FetchedOffset fetchedOffset(
+            @Nullable Group group, TopicPartitions topic, int partition, long nowMs) {
         var offset = group == null ? null : group.offsets().committed(topic.topic(), partition);
         boolean isSameTopic = offset != null && offset.mayBelongTo(topic.topicId());
         boolean isPending = group != null && group.offsets().isPending(topic.topic(), partition);
-        return new FetchedOffset(topic.topic(), partition, isSameTopic ? offset : null, isPending);
+        return new FetchedOffset(
+                topic.topic(), partition, isSameTopic ? offset : offered(group, topic, partition, nowMs), isPending);
+    }
+
+    /// Where a group that has just begun a topic with splits at its end goes on; else null.
+    private static @Nullable CommittedOffset offered(
+            @Nullable Group group, TopicPartitions topic, int partition, long nowMs) {
+        if (group == null || partition < 0) return null;
+        long offset = group.offsets().splitProgress().offered(new PartitionId(topic.topicId(), partition), nowMs);
+        return offset < 0 ? null : new CommittedOffset(offset, -1, "", nowMs, -1, topic.topicId());
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.assign.GroupSpec;
+import io.millrace.model.Splits;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -79,10 +80,15 @@ public interface ClusterView {
         return Map.of();
     }
 
+    /// The group's `split.wait`.
+    default boolean waitsAtSplits(String group) {
+        return true;
+    }
+
     /// An existing topic.
     ///
     /// @param isView whether it shows records of another topic, so that it may have some from before it was created
-    record Topic(String name, Uuid id, GroupSpec.Topic spec, boolean isView) {
+    record Topic(String name, Uuid id, GroupSpec.Topic spec, boolean isView, Splits splits) {
 
         /// The numbers of all its partitions.
         public Set<Integer> partitions() {

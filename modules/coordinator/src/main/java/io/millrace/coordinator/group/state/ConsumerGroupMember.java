@@ -82,7 +82,7 @@ public record ConsumerGroupMember(String id, Metadata metadata, CurrentAssignmen
         STABLE(0),
         /// It must revoke partitions.
         REVOKING(1),
-        /// Partitions of its target are still held by other members.
+        /// Partitions of its target are still held by other members, or wait for a split.
         AWAITING(2);
 
         private final int number;

@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.assign.Assignor;
 import io.millrace.coordinator.assign.GroupSpec;
+import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.ConsumerGroupMember.ResolvedRegex;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord.CurrentMemberAssignment;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord.GroupMetadata;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,20 @@ public final class ConsumerGroupUpdate extends ServerAssignedGroupUpdate<Consume
         }
         var owner = group.owner(topic, partition);
         return owner == null || owner.equals(memberId) || changedIds().contains(owner);
+    }
+
+    /// The partitions of a member's target that it does not get before the group has passed a split.
+    public PartitionSet withheld(ConsumerGroupMember member) {
+        var gate = new SplitGate(group, cluster());
+        var withheld = new TreeMap<Uuid, Set<Integer>>();
+        target(member.id()).byTopic().forEach((id, partitions) -> {
+            var topic = cluster().topic(id);
+            if (topic == null || topic.splits().isEmpty()) return;
+            for (int partition : partitions)
+                if (!member.currentAssignment().assigned().holds(id, partition) && gate.withholds(topic, partition))
+                    withheld.computeIfAbsent(id, _ -> new TreeSet<>()).add(partition);
+        });
+        return new PartitionSet(withheld);
     }
 
     /// The topics of a regular expression; null until it is resolved.

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// other members have joined or synced. The others come from the host, from timers and from background tasks.
 public sealed interface GroupCommand
         permits ShareGroupCommand,
+                SplitCommand,
                 GroupCommand.Rejoin,
                 StreamsGroupCommand,
                 GroupCommand.Join,
@@ -229,7 +230,14 @@ public sealed interface GroupCommand
     /// The cluster metadata changed.
     ///
     /// @param topics names of topics that were created, deleted or changed
-    record MetadataChanged(ClusterView cluster, Set<String> topics) implements GroupCommand {}
+    /// @param grown  those of them that have grown in key order, with their previous numbers of partitions
+    record MetadataChanged(ClusterView cluster, Set<String> topics, Map<String, Integer> grown)
+            implements GroupCommand {
+
+        public MetadataChanged(ClusterView cluster, Set<String> topics) {
+            this(cluster, topics, Map.of());
+        }
+    }
 
     /// ConsumerGroupHeartbeat (KIP-848). Answered by [GroupResponse.HeartbeatAccepted].
     ///

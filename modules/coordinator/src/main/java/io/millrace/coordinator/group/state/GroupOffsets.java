@@ -31,6 +31,7 @@ public final class GroupOffsets {
     /// Null until a transaction commits offsets.
     private @Nullable LinkedHashSet<Long> committers;
 
+    private SplitProgress splitProgress = SplitProgress.NONE;
     private long heapBytes;
 
     /// Whether there are neither committed offsets nor offsets of open transactions.
@@ -46,6 +47,19 @@ public final class GroupOffsets {
     /// The ids of the producers whose transactions have committed offsets lately.
     public Set<Long> committers() {
         return committers == null ? Set.of() : Collections.unmodifiableSet(committers);
+    }
+
+    public SplitProgress splitProgress() {
+        return splitProgress;
+    }
+
+    public void apply(SplitRecord record) {
+        if (splitProgress.equals(SplitProgress.NONE)) splitProgress = new SplitProgress();
+        splitProgress.apply(record);
+    }
+
+    public void forgetSplitProgress() {
+        splitProgress = SplitProgress.NONE;
     }
 
     /// The topics that have committed offsets.

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// state that a new coordinator starts without.
 public sealed interface GroupRecord
         permits ConsumerGroupRecord,
+                SplitRecord,
                 ShareGroupRecord,
                 StreamsGroupRecord,
                 GroupRecord.OffsetCommitted,

@@ -4,8 +4,12 @@ import io.millrace.coordinator.assign.Assignor;
 import io.millrace.coordinator.assign.GroupSpec;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.topology.TaskSpec;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.statemachine.BackgroundTask;
 import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Work for groups that takes longer than a decision may.
@@ -13,6 +17,9 @@ public sealed interface GroupTask extends BackgroundTask<GroupCommand> {
 
     /// Work that would block the event loop too long. `GroupTaskRunner` runs it.
     sealed interface Computation extends GroupTask {}
+
+    /// A question to the leaders of a topic with splits. Results in a [SplitCommand], also if they do not answer.
+    sealed interface SplitQuery extends GroupTask {}
 
     /// The id of the group.
     String group();
@@ -43,4 +50,13 @@ public sealed interface GroupTask extends BackgroundTask<GroupCommand> {
     /// @param request waits for the deletion; null for none
     record DeleteShareState(
             String group, PartitionSet partitions, @Nullable GroupCommand request) implements GroupTask {}
+
+    /// Looks for the first record that the group would get from this offset up to the split.
+    record ScanParent(String group, Uuid topicId, Split split, long offset) implements SplitQuery {}
+
+    /// Finds the high watermarks of partitions.
+    record FindEnds(String group, List<PartitionId> partitions) implements SplitQuery {}
+
+    /// Finds which offsets of a parent a client has looked up.
+    record FindLookups(String group, PartitionId parent, GroupCommand.Client client) implements SplitQuery {}
 }

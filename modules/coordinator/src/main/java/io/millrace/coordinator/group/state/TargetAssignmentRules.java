@@ -5,6 +5,7 @@ import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord.Assignment;
 import io.millrace.coordinator.group.state.GroupCommand.AssignmentComputed;
 import io.millrace.coordinator.group.state.GroupRecord.AssignmentTask;
+import io.millrace.model.statemachine.Decision;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Computes a new target assignment when the group epoch is ahead of the last one: small ones at once, large ones
 /// in a background task, while members keep their partitions.
@@ -62,7 +64,15 @@ public final class TargetAssignmentRules {
 
     /// Takes the result of a background task. If members joined in the meantime, another assignment follows.
     /// Results for a deleted group of the same name are ignored.
-    public static void onAssigned(ServerAssignedGroupUpdate<?> update, AssignmentComputed assigned) {
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
+            @Nullable Group group, AssignmentComputed assigned, ServerAssignedGroupUpdate.Context context) {
+        if (!(group instanceof ServerAssignedGroup<?> existing)) return Decision.empty();
+        var update = existing.newUpdate(context);
+        onAssigned(update, assigned);
+        return update.decision();
+    }
+
+    private static void onAssigned(ServerAssignedGroupUpdate<?> update, AssignmentComputed assigned) {
         if (!assigned.task().equals(update.group().assignmentTask())) return;
         update.addEphemeral(new AssignmentTask(update.group().id(), null));
         int epoch = assigned.task().epoch();

@@ -56,6 +56,16 @@ public final class TimerKeys {
         return "sync " + group;
     }
 
+    /// The next check of a group that waits at splits.
+    public static String splits(String group) {
+        return "splits " + group;
+    }
+
+    /// The next attempt to decide a request that was put off.
+    public static String postponed(long token) {
+        return "postponed " + token;
+    }
+
     /// The next step in deleting the offsets of a deleted topic.
     public static String topicDeletion(Uuid topicId) {
         return "topic-deletion " + topicId;

@@ -1,4 +1,4 @@
-package io.millrace.client.read;
+package io.millrace.wire;
 
 import java.util.Comparator;
 import java.util.HashSet;
@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Tells which batches of a fetched part of a partition have messages for a consumer of committed messages.
-final class CommittedBatches {
+public final class CommittedBatches {
 
     private final PriorityQueue<AbortedTransaction> aborted =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
@@ -17,12 +17,12 @@ final class CommittedBatches {
     /// The producers whose transaction at this place was aborted.
     private final Set<Long> abortedProducers = new HashSet<>();
 
-    CommittedBatches(PartitionData data) {
+    public CommittedBatches(PartitionData data) {
         if (data.abortedTransactions() != null) aborted.addAll(data.abortedTransactions());
     }
 
     /// Takes the next batch. Returns false for a control batch, and for a batch of an aborted transaction.
-    boolean accept(RecordBatch batch) {
+    public boolean accept(RecordBatch batch) {
         while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset())
             abortedProducers.add(aborted.remove().producerId());
         if (!batch.isControlBatch()) return !batch.isTransactional() || !abortedProducers.contains(batch.producerId());

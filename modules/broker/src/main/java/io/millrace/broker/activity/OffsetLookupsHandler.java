@@ -1,0 +1,101 @@
+package io.millrace.broker.activity;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.Clock;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.activity.OffsetLookups;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.RequestContext;
+import io.millrace.request.activity.ClientActivity;
+import io.millrace.wire.OffsetLookupsField;
+import java.util.List;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/// Records which offsets clients look up with ListOffsets, and answers the [OffsetLookupsField] of nodes.
+public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
+
+    /// What one event loop knows of a client.
+    private record Seen(OffsetLookups lookups, boolean hasFetched) {
+
+        /// For a loop that does not answer: the client may have asked for anything there.
+        static final Seen UNKNOWN = new Seen(new OffsetLookups(-1, 0, 0), false);
+    }
+
+    private final ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> ordinary;
+    private final ClientRecorder recorder;
+    private final Shards shards;
+    private final Clock clock;
+
+    /// @param ordinary answers requests without that field
+    public OffsetLookupsHandler(
+            ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> ordinary,
+            ClientRecorder recorder,
+            Shards shards,
+            Clock clock) {
+        this.ordinary = ordinary;
+        this.recorder = recorder;
+        this.shards = shards;
+        this.clock = clock;
+    }
+
+    @Override
+    public Promise<ListOffsetsResponseData> handle(RequestContext context, ListOffsetsRequestData request) {
+        if (ConnectionState.isNode(context.connection()))
+            return OffsetLookupsField.read(request)
+                    .map(question -> answer(context, question))
+                    .orElseGet(() -> ordinary.handle(context, request));
+        var client = context.connectionState().client().activity();
+        return ordinary.handle(context, request).map(response -> {
+            if (client != null) record(context.image(), client, request, response);
+            return response;
+        });
+    }
+
+    /// The response has the order of the request.
+    private void record(
+            ClusterImage image,
+            ClientActivity client,
+            ListOffsetsRequestData request,
+            ListOffsetsResponseData response) {
+        long nowNs = clock.monotonicNs();
+        var topics = response.topics().iterator();
+        for (var requested : request.topics()) {
+            var answers = topics.next().partitions().iterator();
+            var topic = image.readableTopic(requested.name()).orElse(null);
+            for (var asked : requested.partitions()) {
+                long offset = answers.next().offset();
+                if (topic == null || topic.partition(asked.partitionIndex()).isEmpty()) continue;
+                var partition = new PartitionId(topic.id(), asked.partitionIndex());
+                if (asked.timestamp() != ListOffsetsRequest.LATEST_TIMESTAMP) client.onOtherLookup(partition, nowNs);
+                else if (offset >= 0) client.onEndLookup(partition, offset, nowNs);
+            }
+        }
+    }
+
+    /// A client that has not fetched yet may still ask for another offset.
+    private Promise<ListOffsetsResponseData> answer(RequestContext context, OffsetLookupsField question) {
+        return shards.collect(context.shard(), owner -> ofLoop(owner, question), () -> List.of(Seen.UNKNOWN))
+                .map(loops -> {
+                    var all = loops.stream().flatMap(List::stream).toList();
+                    var merged = all.stream().map(Seen::lookups).reduce(OffsetLookups.NONE, OffsetLookups::merge);
+                    return OffsetLookupsField.toResponse(
+                            all.stream().anyMatch(Seen::hasFetched) ? merged : OffsetLookups.NONE);
+                });
+    }
+
+    private List<Seen> ofLoop(Shard shard, OffsetLookupsField question) {
+        long nowNs = clock.monotonicNs();
+        return recorder.table(shard).all(nowNs).stream()
+                .filter(client -> client.identity().clientId().equals(question.clientId())
+                        && client.identity().address().equals(question.address()))
+                .map(client ->
+                        new Seen(client.lookups(question.partition(), nowNs), client.hasFetched(question.partition())))
+                .toList();
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.coordinator.group.split;
+
+import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.coordinator.group.state.CommittedOffset;
+import io.millrace.coordinator.group.state.Group;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
+import io.millrace.coordinator.group.state.SplitProgress;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
+import io.millrace.model.statemachine.Decision;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/// Begins the wait of a group when one of its topics grows in key order, or when its coordinator is loaded.
+///
+/// A group that was reading the topic gets the committed offset 0 in each child. So it begins there at the first
+/// record, whenever that is, and whatever its `auto.offset.reset`.
+public final class GrowthRules {
+
+    private GrowthRules() {}
+
+    /// @param oldCounts the previous numbers of partitions of the topics that have grown, by name
+    public static List<Decision<GroupCommand, GroupRecord, GroupResponse>> onGrown(
+            Collection<Group> groups, Map<String, Integer> oldCounts, Context context) {
+        if (oldCounts.isEmpty()) return List.of();
+        return groups.stream()
+                .map(group -> onGrown(new SplitUpdate(group, context), oldCounts))
+                .toList();
+    }
+
+    private static Decision<GroupCommand, GroupRecord, GroupResponse> onGrown(
+            SplitUpdate update, Map<String, Integer> oldCounts) {
+        var subscriptions = update.subscriptions();
+        var read = oldCounts.keySet().stream()
+                .filter(name -> subscriptions.contains(name)
+                        || update.group().offsets().topics().contains(name))
+                .toList();
+        for (var topic : update.withSplits(read))
+            for (var growth : topic.splits().growths())
+                if (growth.from() >= oldCounts.getOrDefault(topic.name(), 0))
+                    startAtFirstRecords(update, topic, growth);
+        if (!Collections.disjoint(read, subscriptions)) beginWait(update, true);
+        return update.decision();
+    }
+
+    /// The previous coordinator may not have seen a growth.
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> onLoaded(Group group, Context context) {
+        var update = new SplitUpdate(group, context);
+        var read = new TreeSet<>(update.subscriptions());
+        read.addAll(group.offsets().topics());
+        for (var topic : update.withSplits(read))
+            for (var growth : topic.splits().growths())
+                if (isBefore(update, topic, growth)) startAtFirstRecords(update, topic, growth);
+        beginWait(update, false);
+        return update.decision();
+    }
+
+    /// Whether nothing shows that the group has read the topic since a growth. Without any offset, a group is
+    /// taken to be newer than a growth that is final.
+    private static boolean isBefore(SplitUpdate update, ClusterView.Topic topic, Split growth) {
+        var offsets = update.group().offsets().ofTopic(topic.name());
+        if (offsets.isEmpty() && growth.isFinal()) return false;
+        for (var offset : offsets.entrySet()) {
+            var split = topic.splits().find(offset.getKey(), growth.from()).orElse(null);
+            if (split == null || !offset.getValue().mayBelongTo(topic.id())) return false;
+            if (split.isFinal() && offset.getValue().offset() > split.offset()) return false;
+        }
+        return update.owners(topic).keySet().stream().allMatch(partition -> partition < growth.from());
+    }
+
+    private static void startAtFirstRecords(SplitUpdate update, ClusterView.Topic topic, Split growth) {
+        // a link never replaces an offset that was committed here
+        boolean isCopied = update.group().offsets().ofTopic(topic.name()).values().stream()
+                .anyMatch(offset -> offset.leaderEpoch() == CommittedOffset.COPIED);
+        for (int child = growth.from(); child < growth.to(); child++)
+            update.commitIfAbsent(topic, child, 0, isCopied ? CommittedOffset.COPIED : -1);
+    }
+
+    /// Also if the group does not wait at splits: a classic group may have to rebalance for the children.
+    private static void beginWait(SplitUpdate update, boolean hasGrown) {
+        var unassigned = new HashSet<PartitionId>();
+        for (var topic : update.withSplits(update.subscriptions())) {
+            unassigned.addAll(update.unassignedChildren(topic));
+            StartOffsetRules.onReadEarlier(update, topic);
+        }
+        if (!unassigned.isEmpty())
+            update.setWait(new SplitProgress.Wait(
+                    update.nowMs(), unassigned, hasGrown && update.gate().applies()));
+    }
+}
