@@ -69,6 +69,7 @@ import io.millrace.broker.security.LastAdministratorCheck;
 import io.millrace.broker.security.RedriveCheckHandler;
 import io.millrace.broker.security.SaslHandlers;
 import io.millrace.broker.security.ScramCredentialsHandler;
+import io.millrace.broker.split.SplitRuntime;
 import io.millrace.broker.telemetry.TelemetryHandlers;
 import io.millrace.broker.txn.AddOffsetsToTxnHandler;
 import io.millrace.broker.txn.AddPartitionsToTxnHandler;
@@ -78,6 +79,7 @@ import io.millrace.broker.txn.EndTxnHandler;
 import io.millrace.broker.txn.InitProducerIdHandler;
 import io.millrace.broker.txn.ProducerIdOnDemand;
 import io.millrace.broker.txn.WriteTxnMarkersHandler;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.queue.delivery.DeliveryCountsHandler;
@@ -91,6 +93,7 @@ import io.millrace.queue.sharestate.DeadLetterTopicHandler;
 import io.millrace.queue.sharestate.ShareStateHandlers;
 import io.millrace.replica.LeaderLogCheck;
 import io.millrace.replica.NoticeHandler;
+import io.millrace.replica.Shard;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.FileTaskRunner;
@@ -152,6 +155,7 @@ public final class ApiTable {
     private final NoticeHandler noticeHandler;
     private final LeaderLogCheck logCheck;
     private final ClientRecorder clients;
+    private final SplitRuntime splits;
     private final ShareDeliveries shareDeliveries;
 
     public ApiTable(BrokerContext context) {
@@ -168,6 +172,7 @@ public final class ApiTable {
                         .toList();
         fetchHandler = context.fetchHandler();
         clients = new ClientRecorder(shards);
+        splits = new SplitRuntime(shardContext, shards, quorum);
         var telemetry = new TelemetryHandlers(
                 configs::serverValues, shardContext.clock(), shardContext.metrics(), context.newIds());
         noticeHandler = new NoticeHandler(shards, shardContext);
@@ -195,8 +200,8 @@ public final class ApiTable {
         var producerIds = context.producerIds();
         var producerIdOnDemand = ProducerIdOnDemand.of(transactions, producerIds);
 
-        register(ApiKeys.PRODUCE, 3, 13, new ProduceHandler(shards, transactions.coordinatorClient()));
-        register(ApiKeys.FETCH, 4, 18, fetchHandler);
+        register(ApiKeys.PRODUCE, 3, 13, splits.produce(new ProduceHandler(shards, transactions.coordinatorClient())));
+        register(ApiKeys.FETCH, 4, 18, splits.fetch(fetchHandler));
         var logOffsets = new ListOffsetsHandler(
                 lookup, FileTaskRunner.of(shardContext), shardContext.codecs().reader());
         var listOffsets = new DelayedRecordsHandler<>(
@@ -205,7 +210,8 @@ public final class ApiTable {
                 context.delayedQueries(),
                 deletions);
         register(ApiKeys.LIST_OFFSETS, 1, 11, listOffsets);
-        register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
+        var metadata = splits.metadata(new MetadataHandler(context.topicCreator()));
+        register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(metadata, rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
         register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups, groups.partitionStarts()));
         register(ApiKeys.FIND_COORDINATOR, 0, 6, new FindCoordinatorHandler(context.topicCreator()));
@@ -280,7 +286,7 @@ public final class ApiTable {
         var describeCluster = new SequentialHandler<>(
                 new ActivityHandler(
                         new DescribeClusterHandler(),
-                        new ClientListing(clients, shards, shardContext, rules),
+                        new ClientListing(clients, splits.samples(), shards, shardContext, rules),
                         new ConditionListing(shards, groups.history(), context.nodeId())),
                 loops,
                 ActivityHandler::isQuery);
@@ -317,7 +323,7 @@ public final class ApiTable {
         register(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, 0, deleteShareGroupOffsets);
         var shareFetch = new ShareGroupLevelCheck<>(
                 new ShareFetchHandler(shareRequests, context.limits().fetchMaxBytes()));
-        register(ApiKeys.SHARE_FETCH, 1, 2, shareFetch);
+        register(ApiKeys.SHARE_FETCH, 1, 2, splits.shareFetch(shareFetch));
         var shareAcknowledge = new ShareGroupLevelCheck<>(new ShareAcknowledgeHandler(shareRequests));
         register(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2, shareAcknowledge);
         register(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, 0, telemetry::subscribe);
@@ -389,5 +395,10 @@ public final class ApiTable {
 
     public ShareDeliveries shareDeliveries() {
         return shareDeliveries;
+    }
+
+    /// Called after a shard has applied a new metadata image.
+    public void onMetadataUpdate(Shard shard, ClusterImage before) {
+        splits.onMetadataUpdate(shard, before);
     }
 }

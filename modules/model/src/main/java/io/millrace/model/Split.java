@@ -65,14 +65,13 @@ public record Split(int parent, int from, int to, State state, long offset, int 
         return new Split(parent, from, to, nextState, nextOffset, version + 1, lateBatches, timeMs);
     }
 
-    /// The next version, after a batch with moved keys has reached the parent.
+    /// The next version, after a batch with moved keys has reached the parent too late.
     public Split reopened() {
-        return new Split(
-                parent, from, to, State.OPEN, NO_OFFSET, version + 1, lateBatches + (isOpen() ? 0 : 1), timeMs);
+        return new Split(parent, from, to, State.OPEN, NO_OFFSET, version + 1, lateBatches + 1, timeMs);
     }
 
-    /// For a cluster that goes on with a copy of this split, and may have missed that it was opened again. Its leader
-    /// seals it anew.
+    /// For a cluster that goes on with a copy of this split, and may have missed that it was opened again. Its
+    /// leader seals it anew.
     public Split unsealed() {
         return state == State.SEALED ? with(State.OPEN, NO_OFFSET) : this;
     }

@@ -93,6 +93,12 @@ public interface Connection {
     /// @param details for the log
     default void sendElsewhere(String details) {}
 
+    /// Closes the connection of a client that is to connect again, and to repeat the requests that were not read.
+    /// It has the time to read all responses first. Does nothing without a network. Loop thread only.
+    ///
+    /// @param details for the log
+    default void askToReconnect(String details) {}
+
     /// Closes the connection and drops unsent responses. Any thread; later calls do nothing.
     ///
     /// @param details for the log

@@ -142,7 +142,8 @@ final class SocketConnection extends SelectionHandler implements Connection {
         } catch (Throwable failure) {
             fail(failure);
         }
-        if (pendingClose != null && responses.pendingCount() == 0 && !transport.hasUnsentBytes()) close(pendingClose);
+        if (pendingClose != null && responses.pendingCount() == 0 && !transport.hasUnsentBytes())
+            pendingClose.whenDue(loop(), this::close);
         if (closed) return;
         if (responses.isReady()) scheduleFlush();
         if (receiver.hasCompleteFrames() && mayHandleFrame()) driver.enqueue(this, 0);
@@ -418,6 +419,12 @@ final class SocketConnection extends SelectionHandler implements Connection {
     @Override
     public void closeAfterResponses(String details) {
         closeAfterResponses(CloseReason.ASKED, details);
+    }
+
+    @Override
+    public void askToReconnect(String details) {
+        if (!isClosing()) pendingClose = new ClosingCause(CloseReason.ASKED, details, true);
+        scheduleFlush();
     }
 
     @Override

@@ -14,7 +14,10 @@ public enum ActivityField {
     CONDITIONS(PrivateTag.CONDITIONS),
 
     /// The same question, about where clients have begun to read. `ClientCodec` encodes the answer.
-    READERS(PrivateTag.READERS);
+    READERS(PrivateTag.READERS),
+
+    /// The same question, about how clients place keys. `ClientCodec` encodes the answer.
+    KEYS(PrivateTag.KEYS);
 
     private final PrivateTag tag;
 

@@ -60,6 +60,7 @@ public final class ActivityHandler implements ApiHandler<DescribeClusterRequestD
         Promise<byte[]> answer = switch (field) {
             case CLIENTS -> clients.answer(context, query).map(ClientCodec::encode);
             case READERS -> clients.readers(context, query).map(ClientCodec::encodeReaders);
+            case KEYS -> Promise.completed(ClientCodec.encodeKeys(clients.keys(context, query)));
             case CONDITIONS -> conditions.answer(context, query).map(ConditionsCodec::encode);
         };
         return answer.map(bytes -> field.add(bytes, new DescribeClusterResponseData()));

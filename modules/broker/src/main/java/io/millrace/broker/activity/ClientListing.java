@@ -1,5 +1,6 @@
 package io.millrace.broker.activity;
 
+import io.millrace.broker.split.KeySamples;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.rights.EffectiveRights;
 import io.millrace.model.Promise;
@@ -10,6 +11,7 @@ import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.KeyReport;
 import io.millrace.model.activity.ReaderReport;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -33,13 +35,20 @@ public final class ClientListing {
     private static final int MAX_CLIENTS = 1_000;
 
     private final ClientRecorder recorder;
+    private final KeySamples samples;
     private final Shards shards;
     private final ShardContext node;
     private final @Nullable AccessRules rules;
 
     /// @param rules null without access control
-    public ClientListing(ClientRecorder recorder, Shards shards, ShardContext node, @Nullable AccessRules rules) {
+    public ClientListing(
+            ClientRecorder recorder,
+            KeySamples samples,
+            Shards shards,
+            ShardContext node,
+            @Nullable AccessRules rules) {
         this.recorder = recorder;
+        this.samples = samples;
         this.shards = shards;
         this.node = node;
         this.rules = rules;
@@ -88,6 +97,21 @@ public final class ClientListing {
         var parts = shards.collect(context.shard(), ofLoop, List::<ReaderReport>of);
         return parts.map(
                 all -> all.stream().flatMap(List::stream).limit(MAX_CLIENTS).toList());
+    }
+
+    /// How clients place the keys of the query's topics.
+    List<KeyReport> keys(RequestContext context, ClientQuery query) {
+        boolean hasAllUsers = context.access().allowsInCluster(Operation.DESCRIBE);
+        var principal = context.principal().toString();
+        return query.topics().stream()
+                .filter(name -> context.access().allowsForTopic(Operation.DESCRIBE, name))
+                .flatMap(name -> context.image().topic(name).stream())
+                .flatMap(topic -> samples.report(topic, node.clock().monotonicNs()).stream())
+                .map(report -> hasAllUsers || report.identity().principal().equals(principal)
+                        ? report
+                        : report.ofAnotherUser())
+                .limit(MAX_CLIENTS)
+                .toList();
     }
 
     private ClientQuery.Answer ofLoop(Shard shard, String principal, boolean hasAllUsers) {

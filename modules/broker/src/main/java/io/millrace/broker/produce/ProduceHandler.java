@@ -339,7 +339,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         return new ProduceResponseData().setResponses(topics).setNodeEndpoints(leaders);
     }
 
-    private static TopicProduceResponse topicResponse(TopicProduceResponseCollection topics, TopicProduceData topic) {
+    /// The entry of a topic, which is added if it is missing.
+    public static TopicProduceResponse topicResponse(TopicProduceResponseCollection topics, TopicProduceData topic) {
         var existing = topics.find(topic.name(), topic.topicId());
         if (existing != null) return existing;
         var response = new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());

@@ -23,8 +23,8 @@ public record NewMessage(
         @Nullable Integer partition,
         @Nullable Long timestamp) {
 
-    /// Lets the cancellations among the messages of a request apply in all partitions, since other clients hash keys
-    /// differently, and the topic may have grown. Not if the sender chooses a partition or a scope itself.
+    /// Lets the cancellations among the messages of a request apply in all partitions, since other clients hash
+    /// keys differently, and the topic may have grown. Not if the sender chooses a partition or a scope itself.
     public static List<NewMessage> cancellingEverywhere(List<NewMessage> messages) {
         if (messages.stream().anyMatch(message -> message.partition() != null)) return messages;
         return messages.stream().map(NewMessage::withScope).toList();

@@ -56,6 +56,7 @@ final class PlannedCluster {
         int remainingNodes = (int) nodes.values().stream()
                 .filter(node -> !node.isLost() && node.takesReplicas())
                 .count();
+        boolean isGrowing = topic.splits().isGrowing();
         int factor = input.defaults().factorOf(input.image(), topic, remainingNodes);
         for (int i = 0; i < topic.partitions().size(); i++) {
             var state = topic.partitions().get(i);
@@ -64,6 +65,7 @@ final class PlannedCluster {
             for (int node : state.target()) findNode(node).ifPresent(replicas::add);
             var load = loadOf(id, state);
             var partition = new PlannedPartition(id, topic.name(), factor, state, replicas, load);
+            if (isGrowing) partition.pin();
             partitions.add(partition);
             for (var node : replicas) node.addReplica(load.sizeBytes(), storedBytes(id, node.id()));
             if (!replicas.isEmpty()) replicas.getFirst().addLeader(partition.traffic());

@@ -15,6 +15,7 @@ final class PlannedPartition {
     private final boolean isComplete;
     private final boolean hasLeader;
     private List<PlannedNode> replicas;
+    private boolean isPinned;
 
     /// @param factor   how many copies it should have
     /// @param replicas those that it has after the reassignment in progress, if there is one
@@ -79,7 +80,12 @@ final class PlannedPartition {
 
     /// Whether replicas may be moved only for the sake of balance: all copies are up to date.
     boolean canBeBalanced() {
-        return canBeCopied() && isComplete;
+        return canBeCopied() && isComplete && !isPinned;
+    }
+
+    /// It is not moved for the sake of balance. Until their split is final, children stay with their parent.
+    void pin() {
+        isPinned = true;
     }
 
     /// The number of different racks with a replica.

@@ -34,8 +34,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// Creates mirrors, and keeps their partitions and settings like those of their sources.
 ///
 /// Invariant: a topic is created together with its settings and its [Mirror]. So no client writes to it, and no
-/// default of this cluster deletes its records. Children are created together with their splits, so no group begins
-/// them early.
+/// default of this cluster deletes its records. Children are created together with their splits, so no group
+/// begins them early.
 final class MirrorCreation {
 
     private final TopicCreation topics;

@@ -198,8 +198,10 @@ class MetadataRecordCodecTest {
                     new MetadataRecord.TopicLockSet(new TopicLock(ID, 1, ID, 2, true), true),
                     "2c0124010203040506070811121314151617180201020304050607081112131415161718040101"),
             Map.entry(
-                    new MetadataRecord.SplitChanged(
-                            Uuid.ONE_UUID, new Split(1, 2, 6, Split.State.FINAL, 1L << 40, 5, 2, 99)),
+                    new MetadataRecord.SplitChanged(ID, new Split(1, 2, 6, Split.State.FINAL, 1L << 40, 5, 2, 99)),
+                    "2e01360102030405060708111213141516171825"
+                            + "00000001000000020000000602000001000000000000000005000000020000000000000063"),
+            Map.entry(
                     new MetadataRecord.DeletionRecorded(new Deletion(
                             Deletion.Kind.TOPIC,
                             ID,

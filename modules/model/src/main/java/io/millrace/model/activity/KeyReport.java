@@ -19,4 +19,17 @@ public record KeyReport(
         long keys,
         long ageMs,
         long movedKeyAgeMs,
-        boolean isUnacknowledged) {}
+        boolean isUnacknowledged) {
+
+    /// For a reader who may not know other users: of the client, only its library is left.
+    public KeyReport ofAnotherUser() {
+        return new KeyReport(
+                new ClientIdentity("", "", "", identity.software(), ""),
+                topic,
+                partitioners,
+                keys,
+                ageMs,
+                movedKeyAgeMs,
+                isUnacknowledged);
+    }
+}

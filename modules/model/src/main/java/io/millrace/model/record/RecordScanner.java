@@ -22,6 +22,20 @@ public final class RecordScanner {
         void visit(int index, long timestampMs, boolean hasKey);
     }
 
+    /// Gets the keys of a batch.
+    @FunctionalInterface
+    public interface KeyVisitor {
+        /// Returns whether the scan goes on.
+        boolean visit(int index, byte[] key);
+    }
+
+    private static final int MAX_VISITED_KEY_BYTES = 64 << 10;
+
+    @FunctionalInterface
+    private interface Pass {
+        void run() throws MalformedRecords, RecordsTooLarge;
+    }
+
     /// A buffer for a larger record is not kept for the next batch.
     private static final int MAX_KEPT_BYTES = 1 << 20;
 
@@ -81,6 +95,28 @@ public final class RecordScanner {
         return scanSelecting(batch, maxBytes, visitor, selectors);
     }
 
+    /// Shows `visitor` a copy of each key, unless that is empty or longer than 64 KiB. Checks nothing.
+    public void scanKeys(RecordBatch batch, int maxBytes, KeyVisitor visitor) throws MalformedRecords, RecordsTooLarge {
+        scanAll(batch, maxBytes, () -> readKeys(batch.recordCount(), visitor));
+    }
+
+    private void readKeys(int count, KeyVisitor visitor) throws MalformedRecords, RecordsTooLarge {
+        for (index = 0; index < count; index++) {
+            int length = readInt();
+            long end = pieceStart + position + length;
+            skip(1); // attributes
+            readLong(); // timestamp
+            readInt(); // offset
+            int keyLength = readInt();
+            if (keyLength > 0 && keyLength <= MAX_VISITED_KEY_BYTES) {
+                var key = new byte[keyLength];
+                read(ByteBuffer.wrap(key), keyLength);
+                if (!visitor.visit(index, key)) return;
+            }
+            skip((int) (end - pieceStart - position));
+        }
+    }
+
     /// Lets `selector` select records of a batch in a log, which compaction may have changed.
     public boolean scanStored(RecordBatch batch, int maxBytes, RecordSelector selector)
             throws MalformedRecords, RecordsTooLarge {
@@ -93,7 +129,7 @@ public final class RecordScanner {
         this.selectors = selectors.toArray(NO_SELECTORS);
         for (var selector : selectors) startSelector(selector);
         try {
-            return scanAll(batch, maxBytes, visitor);
+            return scanAll(batch, maxBytes, () -> scanRecords(batch.recordCount(), batch.baseTimestampMs(), visitor));
         } finally {
             this.selectors = NO_SELECTORS;
             if (earlier.length > MAX_KEPT_BYTES) earlier = new byte[0];
@@ -109,7 +145,7 @@ public final class RecordScanner {
             headerValue = ByteBuffer.allocateDirect(headers.maxValueBytes());
     }
 
-    private boolean scanAll(RecordBatch batch, int maxBytes, Visitor visitor) throws MalformedRecords, RecordsTooLarge {
+    private boolean scanAll(RecordBatch batch, int maxBytes, Pass pass) throws MalformedRecords, RecordsTooLarge {
         index = -1;
         pieceStart = 0;
         isLastPiece = !batch.isCompressed();
@@ -117,7 +153,7 @@ public final class RecordScanner {
             piece = batch.buffer();
             position = batch.start() + RecordBatch.HEADER_BYTES;
             limit = batch.start() + batch.sizeBytes();
-            scanRecords(batch.recordCount(), batch.baseTimestampMs(), visitor);
+            pass.run();
             return true;
         }
         position = 0;
@@ -125,7 +161,7 @@ public final class RecordScanner {
         recordStart = 0;
         try {
             if (!decompressor.start(batch, maxBytes)) return false;
-            scanRecords(batch.recordCount(), batch.baseTimestampMs(), visitor);
+            pass.run();
             return true;
         } finally {
             decompressor.end();

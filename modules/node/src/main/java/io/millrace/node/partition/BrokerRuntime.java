@@ -155,6 +155,7 @@ public record BrokerRuntime(
         shards.setLocalClient(handler::localClient);
         var deadLetterScans = new PerShard<>(shards, shard -> new DeadLetterScans(shard, shards, context, quorum));
         PartitionTasks.followMetadata(shards, quorum, (shard, before) -> {
+            apis.onMetadataUpdate(shard, before);
             groups.onMetadataUpdate(shard, before);
             transactions.onMetadataUpdate(shard);
             shares.onMetadataUpdate(shard);

@@ -55,7 +55,8 @@ record CancellationScope(Topic topic, int partition, boolean isByKey) {
         };
     }
 
-    /// Where the usual partitioners put a key, now and before each split; none if this partition is not among them.
+    /// Where the usual partitioners put a key, now and before each split; none if this partition is not among
+    /// them.
     private Set<Integer> partitionsOf(ByteBuffer key) {
         var found = new TreeSet<Integer>();
         for (var partitioner : Partitioner.values()) {

@@ -81,8 +81,8 @@ final class DelayedRecordWriter implements DelayedRecords {
                         code -> code == Errors.NONE ? store(caller, target, source, records) : Promise.completed(code));
     }
 
-    /// Comes first: a failure makes the producer repeat its batch, which would cancel the batch's own later records if
-    /// they were stored already. The sequence numbers of the producer mean nothing in other partitions.
+    /// Comes first: a failure makes the producer repeat its batch, which would cancel the batch's own later
+    /// records if they were stored already. The sequence numbers of the producer mean nothing in other partitions.
     private Promise<Errors> cancelElsewhere(Shard caller, PartitionId target, int codec, List<LogRecord> records) {
         var others = caller.image()
                 .topic(target.topicId())

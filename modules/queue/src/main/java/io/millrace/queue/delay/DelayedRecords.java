@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// Keeps the records that are delivered later, until they are due. Promises complete on the loop of the caller.
 interface DelayedRecords {
 
-    /// Stores records. Storing them again does no harm if they have a producer id. Cancellations also reach the other
-    /// partitions of their [CancellationScope].
+    /// Stores records. Storing them again does no harm if they have a producer id. Cancellations also reach the
+    /// other partitions of their [CancellationScope].
     ///
     /// @param target  where they are delivered; the caller leads it
     /// @param batch   the batch of the producer that contained them; only its header counts

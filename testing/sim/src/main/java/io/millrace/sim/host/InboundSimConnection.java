@@ -118,6 +118,11 @@ final class InboundSimConnection implements Connection, SimConnection.End {
     }
 
     @Override
+    public void askToReconnect(String why) {
+        sendElsewhere(why);
+    }
+
+    @Override
     public void sendElsewhere(String why) {
         loop.atIterationEnd(() -> closeAfterResponses(why));
     }

@@ -1,0 +1,254 @@
+package io.millrace.broker.split;
+
+import io.millrace.broker.produce.ProduceHandler;
+import io.millrace.broker.split.RefusedBatches.FirstRecord;
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchParser;
+import io.millrace.model.record.Cancellations;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.AppendResult;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.wire.RefusedAfterAppendField;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/// One produce request whose keys may be looked at. Misplaced keys are refused if their topic says so. Moved keys
+/// make their producer refresh its metadata, and keep their split open. Belongs to the connection's loop.
+final class CheckedProduce {
+
+    /// Until then after an [Announcement], a client may be refreshing its metadata by itself.
+    private static final long REFUSAL_DELAY_NS = Duration.ofMillis(300).toNanos();
+    private static final long REMINDER_DELAY_NS = Duration.ofSeconds(2).toNanos();
+
+    /// How long requests are refused while a retry is missing. KafkaJS retries after 240 ms, with other batches.
+    private static final long RETRY_TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
+    private static final long UNNAMED_RETRY_TIMEOUT_NS = Duration.ofMillis(200).toNanos();
+
+    /// A timestamp further from the clock says nothing about when a record was sent.
+    private static final long MAX_TIMESTAMP_AGE_MS = 60_000;
+
+    private record Moved(int count, boolean isOutOfOrder) {}
+
+    private record Misplaced(TopicProduceData topic, int partition, AppendResult.RecordError error) {}
+
+    private final SplitRuntime runtime;
+    private final RequestContext context;
+    private final ProduceRequestData request;
+    private final ClusterImage image;
+    private final TopicUser user;
+    private final long nowNs;
+    private final Map<PartitionId, Moved> moved = new LinkedHashMap<>();
+    private final List<Misplaced> misplaced = new ArrayList<>();
+    private boolean needsRefresh;
+
+    CheckedProduce(SplitRuntime runtime, RequestContext context, ProduceRequestData request) {
+        this.runtime = runtime;
+        this.context = context;
+        this.request = request;
+        image = context.image();
+        user = runtime.users(context.shard()).of(context);
+        nowNs = runtime.node().clock().monotonicNs();
+    }
+
+    Promise<ProduceResponseData> handle(ApiHandler<ProduceRequestData, ProduceResponseData> handler) {
+        if (request.acks() == 0) user.keepOpen();
+        var quotas = context.quotas();
+        if (quotas != null) user.setThrottledUntil(nowNs + quotas.pauseNs());
+        for (var data : request.topicData()) check(data);
+        if (isRefused()) return awaitSplits(refuseAll());
+        for (var batch : misplaced)
+            batch.topic()
+                    .setPartitionData(batch.topic().partitionData().stream()
+                            .filter(data -> data.index() != batch.partition())
+                            .toList());
+        return handler.handle(context, request).flatMap(response -> awaitSplits(addMisplaced(response)));
+    }
+
+    private void check(TopicProduceData data) {
+        var topic = topic(data.topicId(), data.name());
+        if (topic == null) return;
+        var writer = user.writer(image, topic, runtime.samples(), nowNs);
+        if (writer == null) return;
+        var layout = writer.layout(image, topic);
+        for (var partition : data.partitionData()) {
+            boolean isSampled = writer.takeSample(nowNs);
+            if (isSampled || layout.checksEveryKey()) check(data, partition, writer, layout);
+            if (isSampled && writer.sample().hasKeys()) runtime.samples().remember(topic.id(), writer.sample());
+        }
+    }
+
+    private void check(TopicProduceData topic, PartitionProduceData data, TopicWriter writer, KeyLayout layout) {
+        var batch = layout.topic().partition(data.index()).isPresent() ? batchWithKeys(data, layout) : null;
+        if (batch == null) return;
+        var scanners = runtime.node().codecs().scanners();
+        var scanner = scanners.take();
+        var placement = writer.sample().add(batch, data.index(), layout, scanner, nowNs);
+        scanners.giveBack(scanner);
+        if (request.acks() == 0) writer.sample().onUnacknowledged();
+        if (placement.misplaced() != null) misplaced.add(new Misplaced(topic, data.index(), placement.misplaced()));
+        int count = placement.count();
+        // without acknowledgements there is no order to keep, and asking for a refresh would lose records
+        if (count == layout.count() || request.acks() == 0) return;
+        boolean isRecent = Math.abs(runtime.node().clock().wallMs() - batch.baseTimestampMs()) < MAX_TIMESTAMP_AGE_MS;
+        moved.put(
+                new PartitionId(layout.topic().id(), data.index()),
+                new Moved(count, isRecent && writer.sample().hasGoneBack(batch, count)));
+        if (layout.accepts(count, data.index())) askToRefresh(writer, layout, data.index(), count);
+        else if (placement.misplaced() == null) runtime.countLate(layout.topic(), 1);
+    }
+
+    /// Null if the batch is invalid, or if its keys may be in any partition.
+    private @Nullable RecordBatch batchWithKeys(PartitionProduceData data, KeyLayout layout) {
+        if (!(data.records() instanceof MemoryRecords records)
+                || !(BatchParser.parse(records.buffer()) instanceof BatchParser.Parsed.Batches(var batches))
+                || batches.size() != 1) return null;
+        var batch = batches.getFirst();
+        if (batch.isControl() || batch.isRedriven()) return null;
+        boolean hasDelays = image.config(ConfigResource.topic(layout.topic().name()))
+                .containsKey(TopicSettings.DELIVERY_DELAY.name());
+        return hasDelays
+                        && Cancellations.isSmall(batch)
+                        && Cancellations.fill(batch, 0, runtime.node().codecs().reader())
+                ? null
+                : batch;
+    }
+
+    private void askToRefresh(TopicWriter writer, KeyLayout layout, int partition, int count) {
+        var growing = runtime.growing(context.shard());
+        var topic = layout.topic();
+        if (user.library().refreshesOnDisconnect()) {
+            if (growing.isKnownFor(topic.id(), REMINDER_DELAY_NS))
+                runtime.users(context.shard()).remind(context, topic);
+        } else if (growing.isKnownFor(topic.id(), REFUSAL_DELAY_NS)) {
+            // KafkaJS would drop the records that it then has for a broker that has responded already
+            boolean isSafe = user.library() != ClientLibrary.UNNAMED || layout.hasOneLeader(partition, count);
+            needsRefresh |= isSafe && writer.takeRefusal();
+        }
+    }
+
+    private boolean isRefused() {
+        var refused = user.refused();
+        boolean awaitsRetry = refused.awaitsRetry(nowNs);
+        if (!needsRefresh) return awaitsRetry && request.acks() != 0 && !refused.admit(firstRecords());
+        refused.refuse(
+                firstRecords(),
+                nowNs + (user.library() == ClientLibrary.UNNAMED ? UNNAMED_RETRY_TIMEOUT_NS : RETRY_TIMEOUT_NS));
+        return true;
+    }
+
+    private Map<PartitionId, FirstRecord> firstRecords() {
+        var firsts = new LinkedHashMap<PartitionId, FirstRecord>();
+        for (var data : request.topicData()) {
+            var topic = topic(data.topicId(), data.name());
+            for (var partition : data.partitionData()) {
+                if (topic == null
+                        || partition.index() < 0
+                        || !(partition.records() instanceof MemoryRecords records)
+                        || records.sizeInBytes() < RecordBatch.HEADER_BYTES) continue;
+                var batch = new RecordBatch(records.buffer(), records.buffer().position());
+                firsts.put(
+                        new PartitionId(topic.id(), partition.index()),
+                        new FirstRecord(batch.baseTimestampMs(), batch.baseSequence()));
+            }
+        }
+        return firsts;
+    }
+
+    /// KafkaJS repeats a whole request, so no part of it may be appended.
+    private ProduceResponseData refuseAll() {
+        var response = new ProduceResponseData();
+        for (var topic : request.topicData())
+            for (var data : topic.partitionData())
+                refuse(
+                        add(response, topic, data.index()),
+                        Errors.NOT_LEADER_OR_FOLLOWER,
+                        "partitions were added: refresh the metadata");
+        return response;
+    }
+
+    private ProduceResponseData addMisplaced(ProduceResponseData response) {
+        for (var batch : misplaced) {
+            var error = new BatchIndexAndErrorMessage()
+                    .setBatchIndex(batch.error().index())
+                    .setBatchIndexErrorMessage(batch.error().reason());
+            refuse(
+                            add(response, batch.topic(), batch.partition()),
+                            Errors.INVALID_RECORD,
+                            batch.error().reason())
+                    .setRecordErrors(List.of(error));
+            if (request.acks() == 0)
+                context.connection().onUnansweredRefusal("a batch with acks=0 has a misplaced key");
+        }
+        return response;
+    }
+
+    /// Completes when the splits cover the moved keys.
+    private Promise<ProduceResponseData> awaitSplits(ProduceResponseData response) {
+        if (moved.isEmpty() && image.index() == context.image().index()) return Promise.completed(response);
+        var covered = new ArrayList<Promise<Boolean>>();
+        for (var results : response.responses()) {
+            var topic = topic(results.topicId(), results.name());
+            if (topic == null) continue;
+            for (var result : results.partitionResponses())
+                if (topic.partition(result.index()).isPresent()) covered.add(awaitSplits(topic, result));
+        }
+        return Promise.allOf(covered).map(_ -> response);
+    }
+
+    private Promise<Boolean> awaitSplits(Topic topic, PartitionProduceResponse result) {
+        var id = new PartitionId(topic.id(), result.index());
+        // if the topic has grown since the check, any key may have moved
+        var keys = moved.getOrDefault(id, new Moved(topic.partitions().size(), false));
+        if (context.image()
+                .topic(topic.id())
+                .flatMap(now -> now.splits().find(id.index(), keys.count()))
+                .isEmpty()) return Promise.completed(true);
+        long offset = result.errorCode() == Errors.NONE.code() ? result.baseOffset() : -1;
+        var batch = new SplitLeader.MovedKeys(
+                user.client(), keys.count(), offset, user.pauseNs(nowNs), keys.isOutOfOrder());
+        return runtime.onMovedKeys(context.shard(), id, batch).map(isCovered -> {
+            if (!isCovered)
+                RefusedAfterAppendField.write(
+                        refuse(result, Errors.NOT_LEADER_OR_FOLLOWER, "the leader has changed"), context.version());
+            return isCovered;
+        });
+    }
+
+    private PartitionProduceResponse refuse(PartitionProduceResponse result, Errors code, String reason) {
+        return result.setErrorCode(context.countError(code).code())
+                .setErrorMessage(reason)
+                .setBaseOffset(-1)
+                .setLogStartOffset(-1);
+    }
+
+    private static PartitionProduceResponse add(ProduceResponseData response, TopicProduceData topic, int partition) {
+        var result = new PartitionProduceResponse().setIndex(partition);
+        ProduceHandler.topicResponse(response.responses(), topic)
+                .partitionResponses()
+                .add(result);
+        return result;
+    }
+
+    private @Nullable Topic topic(Uuid id, String name) {
+        return (id.equals(Uuid.ZERO_UUID) ? image.topic(name) : image.topic(id)).orElse(null);
+    }
+}

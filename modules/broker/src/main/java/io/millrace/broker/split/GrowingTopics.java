@@ -1,0 +1,183 @@
+package io.millrace.broker.split;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ImageDelta;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.replica.Shard;
+import io.millrace.request.coordinator.BrokerClients;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+
+/// The topics with a split that is not final, as one event loop sees them: announces each growth, and runs a
+/// [SplitLeader] for each parent that the loop leads. It has no timer while no topic grows.
+final class GrowingTopics {
+
+    private static final long TICK_NS = Duration.ofMillis(100).toNanos();
+
+    /// A producer waits for `request.timeout.ms` before it repeats a batch that a failed leader has not answered.
+    private static final long RETRY_WINDOW_NS = Duration.ofSeconds(35).toNanos();
+
+    private record FailedLeader(int node, long sinceNs) {}
+
+    private final Shard shard;
+    private final SplitRuntime runtime;
+    private final BrokerClients clients;
+    private final Map<Uuid, Announcement> growing = new LinkedHashMap<>();
+    private final Map<PartitionId, SplitLeader> leaders = new LinkedHashMap<>();
+
+    /// Of the partitions that this node has taken over within [#RETRY_WINDOW_NS], also if their topic grows later.
+    private final Map<PartitionId, FailedLeader> failedLeaders = new LinkedHashMap<>();
+
+    private boolean isTicking;
+
+    GrowingTopics(Shard shard, SplitRuntime runtime, BrokerClients clients) {
+        this.shard = shard;
+        this.runtime = runtime;
+        this.clients = clients;
+    }
+
+    void onMetadataUpdate(ClusterImage before, ImageDelta delta) {
+        for (var topic : delta.created()) if (topic.splits().isGrowing()) onGrown(topic);
+        for (var change : delta.changed()) {
+            var topic = change.now();
+            boolean hasGrown =
+                    topic.partitions().size() > change.before().partitions().size();
+            if (topic.splits().isGrowing() && (hasGrown || !growing.containsKey(topic.id()))) onGrown(topic);
+            else if (hasGrown && KeyLayout.of(shard.image(), topic).isEnforced())
+                runtime.users(shard).announce(topic);
+            if (delta.nodesChanged())
+                for (int index : change.partitions()) {
+                    var id = new PartitionId(topic.id(), index);
+                    before.partition(id).ifPresent(state -> onLeaderChange(id, state.leader()));
+                }
+        }
+        if (delta.nodesChanged()) failedLeaders.values().removeIf(failed -> !mayHaveBatches(failed));
+    }
+
+    /// Completes when clients may get the metadata of the topics that `isWanted`.
+    Promise<Boolean> whenAnnounced(Predicate<Uuid> isWanted) {
+        for (var entry : growing.entrySet()) {
+            var made = entry.getValue().whenMade();
+            if (!made.isDone() && isWanted.test(entry.getKey())) return made.flatMap(_ -> whenAnnounced(isWanted));
+        }
+        return Promise.completed(true);
+    }
+
+    /// Whether clients have been able to know the number of a topic's partitions for this long.
+    boolean isKnownFor(Uuid topic, long durationNs) {
+        var announcement = growing.get(topic);
+        return announcement == null || (announcement.whenMade().isDone() && announcement.ageNs() >= durationNs);
+    }
+
+    /// See [SplitLeader#onMovedKeys]. The source of a mirror looks after its splits.
+    Promise<Boolean> onMovedKeys(PartitionId id, SplitLeader.MovedKeys batch) {
+        return growing.containsKey(id.topicId()) && isWritable(id.topicId())
+                ? leader(id).onMovedKeys(batch)
+                : Promise.completed(true);
+    }
+
+    /// See [SplitLeader#hold].
+    boolean hold(Topic topic, long pauseNs) {
+        if (growing.containsKey(topic.id()))
+            for (var id : ledParents(topic)) leader(id).hold(pauseNs);
+        return true;
+    }
+
+    private void onGrown(Topic topic) {
+        var announcement = new Announcement(shard.image().index());
+        var earlier = growing.put(topic.id(), announcement);
+        if (earlier != null) announcement.whenMade().thenAccept(_ -> earlier.make());
+        announcement
+                .whenMade()
+                .thenAccept(_ -> runtime.hold(shard, topic, runtime.users(shard).announce(topic)));
+        // a node that starts later has nobody to wait for
+        if (topic.splits().all().stream().noneMatch(split -> split.version() == 0)) announcement.make();
+        announcement.onTick(0, shard, clients);
+        if (!isTicking) shard.loop().schedule(TICK_NS, this::tick);
+        isTicking = true;
+    }
+
+    private void tick() {
+        for (var id : List.copyOf(growing.keySet())) {
+            var topic =
+                    shard.image().topic(id).filter(existing -> existing.splits().isGrowing());
+            if (topic.isPresent()) tick(topic.get(), Objects.requireNonNull(growing.get(id)));
+            else Objects.requireNonNull(growing.remove(id)).make();
+        }
+        List.copyOf(leaders.values()).forEach(SplitLeader::releaseWaiting);
+        leaders.entrySet()
+                .removeIf(entry -> !entry.getValue().isCurrent()
+                        || !growing.containsKey(entry.getKey().topicId()));
+        isTicking = !growing.isEmpty();
+        if (isTicking) shard.loop().schedule(TICK_NS, this::tick);
+    }
+
+    private void tick(Topic topic, Announcement announcement) {
+        announcement.onTick(TICK_NS, shard, clients);
+        if (!announcement.whenMade().isDone() || !isWritable(topic.id())) return;
+        var settings = runtime.node().topicValues().apply(shard.image(), topic.name());
+        var quietTime = settings.get(TopicSettings.SPLIT_QUIET);
+        boolean isOverdue = announcement.ageNs()
+                >= settings.get(TopicSettings.SPLIT_TIMEOUT).toNanos();
+        for (var id : ledParents(topic)) {
+            var failed = failedLeaders.get(id);
+            leader(id).onTick(TICK_NS, quietTime, isOverdue);
+            if (failed != null && mayHaveBatches(failed)) leader(id).hold(TICK_NS);
+        }
+    }
+
+    private List<PartitionId> ledParents(Topic topic) {
+        return topic.splits().all().stream()
+                .filter(split -> !split.isFinal())
+                .map(split -> new PartitionId(topic.id(), split.parent()))
+                .distinct()
+                .filter(this::leads)
+                .toList();
+    }
+
+    private boolean leads(PartitionId id) {
+        return runtime.shards().owner(id.topicId(), id.index()) == shard
+                && shard.image()
+                        .partition(id)
+                        .filter(state -> state.leader() == shard.nodeId())
+                        .isPresent();
+    }
+
+    private SplitLeader leader(PartitionId id) {
+        var known = leaders.get(id);
+        if (known != null && known.isCurrent()) return known;
+        var leader = new SplitLeader(
+                shard,
+                runtime.quorum(),
+                id,
+                shard.image().partition(id).map(PartitionState::leaderEpoch).orElse(-1));
+        leaders.put(id, leader);
+        if (known != null) known.releaseWaiting();
+        return leader;
+    }
+
+    private boolean isWritable(Uuid topic) {
+        return !shard.image().links().isReadOnly(topic)
+                && !shard.image().remoteLogs().followed().contains(topic);
+    }
+
+    private void onLeaderChange(PartitionId id, int formerLeader) {
+        var failed = new FailedLeader(formerLeader, runtime.node().clock().monotonicNs());
+        if (leads(id) && mayHaveBatches(failed)) failedLeaders.put(id, failed);
+    }
+
+    private boolean mayHaveBatches(FailedLeader failed) {
+        return runtime.node().clock().monotonicNs() - failed.sinceNs() < RETRY_WINDOW_NS
+                && shard.image().node(failed.node()).filter(Node::isFenced).isPresent();
+    }
+}
