@@ -172,7 +172,7 @@ public final class ApiTable {
                         .toList();
         fetchHandler = context.fetchHandler();
         clients = new ClientRecorder(shards);
-        splits = new SplitRuntime(shardContext, shards, quorum);
+        splits = new SplitRuntime(shardContext, shards, quorum, context.delayedQueries());
         var telemetry = new TelemetryHandlers(
                 configs::serverValues, shardContext.clock(), shardContext.metrics(), context.newIds());
         noticeHandler = new NoticeHandler(shards, shardContext);

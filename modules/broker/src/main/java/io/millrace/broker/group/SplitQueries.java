@@ -108,11 +108,10 @@ final class SplitQueries {
         return next;
     }
 
-    /// Skips deleted records, and those that a log has lost. A mirror may still get them.
+    /// Skips deleted records, and those that a log has lost. A mirror or a read-only cluster may still get them.
     private Promise<Long> skipMissing(PartitionId parent, Split split, long offset) {
-        var mirror = shard.image().links().mirror(shard.image().sourceId(parent.topicId()));
         boolean isComplete =
-                split.isFinal() && (mirror == null || mirror.state().isDetached());
+                split.isFinal() && !shard.image().isCopy(shard.image().sourceId(parent.topicId()));
         return find(ends, List.of(parent))
                 .flatMap(end -> isComplete && end.getOrDefault(parent, Long.MAX_VALUE) <= offset
                         ? Promise.completed(split.offset())

@@ -97,12 +97,17 @@ final class CheckedProduce {
     }
 
     private void check(TopicProduceData topic, PartitionProduceData data, TopicWriter writer, KeyLayout layout) {
-        var batch = layout.topic().partition(data.index()).isPresent() ? batchWithKeys(data, layout) : null;
+        var batch = layout.topic().partition(data.index()).isPresent() ? batchWithKeys(data) : null;
         if (batch == null) return;
+        boolean onlyCancels = onlyCancels(batch, layout);
+        if (onlyCancels
+                && Cancellations.haveScope(batch, runtime.node().codecs().reader())) return;
         var scanners = runtime.node().codecs().scanners();
         var scanner = scanners.take();
         var placement = writer.sample().add(batch, data.index(), layout, scanner, nowNs);
         scanners.giveBack(scanner);
+        // they have no order, but miss their records if their client hashes differently, which the sample shows
+        if (onlyCancels) return;
         if (request.acks() == 0) writer.sample().onUnacknowledged();
         if (placement.misplaced() != null) misplaced.add(new Misplaced(topic, data.index(), placement.misplaced()));
         int count = placement.count();
@@ -117,19 +122,20 @@ final class CheckedProduce {
     }
 
     /// Null if the batch is invalid, or if its keys may be in any partition.
-    private @Nullable RecordBatch batchWithKeys(PartitionProduceData data, KeyLayout layout) {
+    private @Nullable RecordBatch batchWithKeys(PartitionProduceData data) {
         if (!(data.records() instanceof MemoryRecords records)
                 || !(BatchParser.parse(records.buffer()) instanceof BatchParser.Parsed.Batches(var batches))
                 || batches.size() != 1) return null;
         var batch = batches.getFirst();
-        if (batch.isControl() || batch.isRedriven()) return null;
+        return batch.isControl() || batch.isRedriven() ? null : batch;
+    }
+
+    private boolean onlyCancels(RecordBatch batch, KeyLayout layout) {
         boolean hasDelays = image.config(ConfigResource.topic(layout.topic().name()))
                 .containsKey(TopicSettings.DELIVERY_DELAY.name());
         return hasDelays
-                        && Cancellations.isSmall(batch)
-                        && Cancellations.fill(batch, 0, runtime.node().codecs().reader())
-                ? null
-                : batch;
+                && Cancellations.isSmall(batch)
+                && Cancellations.fill(batch, 0, runtime.node().codecs().reader());
     }
 
     private void askToRefresh(TopicWriter writer, KeyLayout layout, int partition, int count) {

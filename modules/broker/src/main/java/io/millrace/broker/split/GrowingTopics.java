@@ -159,6 +159,7 @@ final class GrowingTopics {
         var leader = new SplitLeader(
                 shard,
                 runtime.quorum(),
+                new DelayedKeys(shard, runtime, id),
                 id,
                 shard.image().partition(id).map(PartitionState::leaderEpoch).orElse(-1));
         leaders.put(id, leader);
@@ -167,8 +168,7 @@ final class GrowingTopics {
     }
 
     private boolean isWritable(Uuid topic) {
-        return !shard.image().links().isReadOnly(topic)
-                && !shard.image().remoteLogs().followed().contains(topic);
+        return !shard.image().isCopy(topic);
     }
 
     private void onLeaderChange(PartitionId id, int formerLeader) {

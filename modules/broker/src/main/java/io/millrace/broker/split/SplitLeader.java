@@ -40,6 +40,7 @@ final class SplitLeader {
 
     private final Shard shard;
     private final Quorum quorum;
+    private final DelayedKeys delayed;
     private final PartitionId id;
     private final int epoch;
 
@@ -57,9 +58,10 @@ final class SplitLeader {
     /// Time counts as quiet only while the log is committed as fast as it grows.
     private long awaitedOffset;
 
-    SplitLeader(Shard shard, Quorum quorum, PartitionId id, int epoch) {
+    SplitLeader(Shard shard, Quorum quorum, DelayedKeys delayed, PartitionId id, int epoch) {
         this.shard = shard;
         this.quorum = quorum;
+        this.delayed = delayed;
         this.id = id;
         this.epoch = epoch;
     }
@@ -67,6 +69,7 @@ final class SplitLeader {
     /// Completes with whether the batch may be acknowledged. It may not if this node has lost the leadership.
     Promise<Boolean> onMovedKeys(MovedKeys batch) {
         hold(batch.pauseNs());
+        delayed.onMovedKeys();
         var promise = new Promise<Boolean>();
         waiting.add(new Waiting(batch, promise));
         releaseWaiting();
@@ -93,6 +96,7 @@ final class SplitLeader {
         }
         if (isSubmitting || !waiting.isEmpty()) return;
         for (var split : splits()) {
+            if (split.isOpen() && !delayed.areDelivered(split, replica)) continue;
             if (isOverdue && !split.isFinal()) seal(split, Split.State.FINAL, replica);
             else if (split.isOpen() && quietNs >= quietTime.toNanos()) seal(split, Split.State.SEALED, replica);
         }

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Split;
+import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
@@ -38,14 +39,16 @@ public final class SplitRuntime {
     private final ShardContext node;
     private final Shards shards;
     private final Quorum quorum;
+    private final DelayedQueries delayed;
     private final KeySamples samples = new KeySamples();
     private final PerShard<TopicUsers> users;
     private final PerShard<GrowingTopics> growing;
 
-    public SplitRuntime(ShardContext node, Shards shards, Quorum quorum) {
+    public SplitRuntime(ShardContext node, Shards shards, Quorum quorum, DelayedQueries delayed) {
         this.node = node;
         this.shards = shards;
         this.quorum = quorum;
+        this.delayed = delayed;
         var clients = BrokerClients.perShard(node, shards, "splits");
         users = new PerShard<>(shards, _ -> new TopicUsers(node.clock()));
         growing = new PerShard<>(shards, shard -> new GrowingTopics(shard, this, clients.of(shard)));
@@ -71,9 +74,12 @@ public final class SplitRuntime {
     /// Produce, with a look at the keys.
     public ApiHandler<ProduceRequestData, ProduceResponseData> produce(
             ApiHandler<ProduceRequestData, ProduceResponseData> handler) {
-        return (context, request) -> ConnectionState.isNode(context.connection()) && !PrivateTag.RELAYED.isIn(request)
-                ? handler.handle(context, request)
-                : new CheckedProduce(this, context, request).handle(handler);
+        return (context, request) -> {
+            if (!ConnectionState.isNode(context.connection()) || PrivateTag.RELAYED.isIn(request))
+                return new CheckedProduce(this, context, request).handle(handler);
+            new LateDeliveries(this, context.image()).count(request);
+            return handler.handle(context, request);
+        };
     }
 
     /// Metadata, which waits for an [Announcement]. An idle producer may have sent nothing else on its connection.
@@ -155,6 +161,10 @@ public final class SplitRuntime {
 
     Quorum quorum() {
         return quorum;
+    }
+
+    DelayedQueries delayed() {
+        return delayed;
     }
 
     TopicUsers users(Shard shard) {

@@ -19,6 +19,7 @@ import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.SharedProducerIdsUsed;
+import io.millrace.metadata.image.MetadataRecord.SplitChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.MirroredTopic;
@@ -93,6 +94,9 @@ public final class RestoredMetadata {
             case PartitionCreated(var topic, int index, var state) ->
                 Optional.of(new PartitionCreated(topic, index, onOneNode(state, node)));
             case RemoteLogSet(var partition, var log) -> Optional.of(new RemoteLogSet(partition, withVersionGap(log)));
+            // the restored parent may end before the offset
+            case SplitChanged(var topic, var split)
+            when !isReadOnly -> Optional.of(new SplitChanged(topic, split.unsealed()));
             // the credentials of links are encrypted with the key of the lost cluster
             case LinkRecord link when !(link instanceof SharedProducerIdsUsed) -> Optional.empty();
             // the owner of the store completes the restore of a topic, and this cluster follows it

@@ -205,6 +205,11 @@ public final class ClusterImage {
         return view(topic).map(TopicView::source).orElse(topic);
     }
 
+    /// Whether a topic gets its records from another cluster, by a link or from backups.
+    public boolean isCopy(Uuid topicId) {
+        return links().isReadOnly(topicId) || remoteLogs().followed().contains(topicId);
+    }
+
     public Optional<TopicView> view(String name) {
         return topics.views().find(name);
     }

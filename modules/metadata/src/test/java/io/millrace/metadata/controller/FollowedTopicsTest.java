@@ -242,9 +242,12 @@ class FollowedTopicsTest {
         follow(source.image());
         follow(older);
 
-        for (var cluster : List.of(follower, RestoredMetadataTest.restore(source.image(), false)))
-            assertEquals(
-                    List.of(sealed),
-                    cluster.image().topic("orders").orElseThrow().splits().all());
+        assertEquals(
+                List.of(sealed),
+                follower.image().topic("orders").orElseThrow().splits().all());
+        var restored = RestoredMetadataTest.restore(source.image(), false).image();
+        assertEquals(
+                List.of(sealed.unsealed()),
+                restored.topic("orders").orElseThrow().splits().all());
     }
 }

@@ -9,6 +9,7 @@ public final class Cancellations implements Consumer<LogRecord> {
 
     private int toSkip;
     private boolean hasOthers;
+    private boolean hasScope;
 
     private Cancellations(int toSkip) {
         this.toSkip = toSkip;
@@ -18,13 +19,22 @@ public final class Cancellations implements Consumer<LogRecord> {
     ///
     /// @param skipped how many of its first records may be anything
     public static boolean fill(RecordBatch batch, int skipped, RecordReader reader) {
+        return !read(batch, skipped, reader).hasOthers && !batch.isControl();
+    }
+
+    /// Whether a record of a batch says where it cancels, so that its partition need not be that of its key.
+    public static boolean haveScope(RecordBatch batch, RecordReader reader) {
+        return read(batch, 0, reader).hasScope;
+    }
+
+    private static Cancellations read(RecordBatch batch, int skipped, RecordReader reader) {
         var found = new Cancellations(skipped);
         try {
             reader.read(batch, found);
         } catch (RecordReader.MalformedRecords _) {
-            return false; // it is refused for the reason that the caller has
+            found.hasOthers = true; // it is refused for the reason that the caller has
         }
-        return !found.hasOthers && !batch.isControl();
+        return found;
     }
 
     /// Whether an event loop has the time for [#fill].
@@ -34,6 +44,7 @@ public final class Cancellations implements Consumer<LogRecord> {
 
     @Override
     public void accept(LogRecord record) {
+        hasScope |= !DueTime.cancelScope(record).isEmpty();
         if (toSkip > 0) toSkip--;
         else hasOthers |= !DueTime.isCancellation(record);
     }

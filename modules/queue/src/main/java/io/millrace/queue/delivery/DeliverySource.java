@@ -113,11 +113,9 @@ final class DeliverySource {
 
     /// Whether no record from `offset` on was written so far. A copy of another cluster's topic may only lag.
     boolean endsBy(long offset) {
-        var image = shard().image();
         return offset >= partition().logEndOffset()
                 && partition.hasAllCommittedRecords()
-                && !image.links().isReadOnly(partition.topicId())
-                && !image.remoteLogs().followed().contains(partition.topicId());
+                && !shard().image().isCopy(partition.topicId());
     }
 
     /// Ends the records that the log has deleted.

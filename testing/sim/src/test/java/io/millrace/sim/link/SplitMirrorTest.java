@@ -33,6 +33,25 @@ class SplitMirrorTest {
     }
 
     @Test
+    void aMirrorFollowsALateBatchAndSealsAnewAfterAFailover() {
+        source.growInOrder("t", 8);
+        link.create().awaitCurrent();
+        awaitOffset(1);
+        source.write("t", 0, "order-7=late");
+        awaitOffset(2);
+        assertEquals(1, mirror.splits("t").getFirst().lateBatches());
+
+        source.write("t", 0, "without a key");
+        link.awaitSameBatches("t", 0);
+        link.failOver();
+        awaitOffset(3);
+    }
+
+    private void awaitOffset(long offset) {
+        sites.untilEquals(offset, () -> mirror.splits("t").getFirst().offset());
+    }
+
+    @Test
     void aSplitThatTheNewSourceLacksHoldsNobodyAfterAReversal() {
         link.create().awaitCurrent();
         sites.cut(source, mirror);
