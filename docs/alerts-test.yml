@@ -199,6 +199,15 @@ tests:
       - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceGroupFallsBehind",alertstate="firing"})'}
       - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceGroupWaitsAtSplit
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_split_wait_seconds{job="millrace",instance="n1",group="g"}'
+        values: '0+60x20'
+    promql_expr_test:
+      - {eval_time: 14m, expr: &alert 'count(ALERTS{alertname="MillraceGroupWaitsAtSplit",alertstate="firing"})'}
+      - {eval_time: 17m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceGroupNearsRetention
     interval: 1m
     input_series:

@@ -152,6 +152,14 @@ groups:
           summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           action: "`millrace group describe {{ $labels.group }}` shows the members and their partitions."
 
+      - alert: MillraceGroupWaitsAtSplit
+        expr: max by (group) (millrace_group_split_wait_seconds) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "group {{ $labels.group }} has waited {{ $value | humanizeDuration }} for the new partitions of a topic"
+          action: "`millrace why {{ $labels.group }}` shows what it has to commit first, and how to end the wait."
+
       - alert: MillraceGroupLag
         expr: sum by (group, topic) (millrace_group_lag_records) > 10000
         for: 10m

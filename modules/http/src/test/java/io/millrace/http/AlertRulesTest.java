@@ -33,6 +33,7 @@ class AlertRulesTest {
             "millrace_request_seconds_bucket",
             "millrace_group_lag_records",
             "millrace_group_lag_seconds",
+            "millrace_group_split_wait_seconds",
             "millrace_group_deleted_unread_records",
             "millrace_group_retention_used_percent",
             "millrace_loop_utilisation_percent",

@@ -7,7 +7,6 @@ import io.millrace.client.FieldNames;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupLag;
 import io.millrace.client.group.GroupOffsets;
-import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ final class GroupDescribe extends SingleGroupCommand {
         var description = GroupDescription.of(kafka(), group);
         var offsets = GroupOffsets.read(kafka(), group, description.isShared());
         var lags = GroupLag.read(kafka(), offsets, description.members(), _ -> true);
-        var stalls = description.isShared() ? new QueueQueries(kafka()).stalls(group) : List.<QueueStall>of();
+        var stalls = QueueStall.ofGroup(kafka(), group, description);
         if (json) printJson(description, lags, stalls);
         else printText(description, lags, stalls);
     }

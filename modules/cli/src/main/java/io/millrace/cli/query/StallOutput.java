@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Shows what holds a share group up, for `queue describe` and `group describe`.
+/// Shows what holds a group up, for `queue describe` and `group describe`.
 public final class StallOutput {
 
     private StallOutput() {}

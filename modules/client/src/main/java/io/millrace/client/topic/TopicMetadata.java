@@ -49,7 +49,19 @@ public final class TopicMetadata {
     /// Those of the topics that exist and that the client may describe, by name.
     public static List<MetadataResponseTopic> among(RequestSender kafka, List<String> names)
             throws IOException, InterruptedException {
-        var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+        return among(kafka, names, new MetadataRequestData());
+    }
+
+    /// The same for [KeyLayout].
+    public static List<MetadataResponseTopic> withSplits(RequestSender kafka, List<String> names)
+            throws IOException, InterruptedException {
+        return among(kafka, names, PrivateTag.SPLITS.add(new MetadataRequestData()));
+    }
+
+    private static List<MetadataResponseTopic> among(
+            RequestSender kafka, List<String> names, MetadataRequestData request)
+            throws IOException, InterruptedException {
+        request.setAllowAutoTopicCreation(false);
         for (var name : names) request.topics().add(new MetadataRequestTopic().setName(name));
         return sorted(ask(kafka, request)).stream()
                 .filter(topic -> topic.errorCode() == Errors.NONE.code())

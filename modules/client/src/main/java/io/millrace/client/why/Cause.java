@@ -28,6 +28,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         NO_MEMBERS,
         OPEN_TRANSACTION,
         STALLED,
+        SPLIT_WAIT,
         IGNORED_HEADER,
         HOT_KEY,
         HOT_PARTITION,

@@ -12,6 +12,7 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
 import io.millrace.client.group.StartPositions;
+import io.millrace.client.group.WithheldPartitions;
 import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.queue.QueuePartition;
 import io.millrace.client.queue.QueueQueries;
@@ -187,6 +188,8 @@ public final class Inquiry {
                     .toList();
             causes.addAll(ClientCauses.ofOutsiders(topics, clients(new ClientQuery("", topics, group))));
         }
+        for (var withheld : WithheldPartitions.find(kafka, group, description))
+            causes.add(members.waitAtSplits(withheld));
         if (causes.isEmpty()) causes.addAll(members.findSlowness());
         unknownTopics.addAll(description.subscribedTopics());
         for (var member : description.members())

@@ -7,7 +7,6 @@ import io.millrace.client.group.GroupCatalog;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.plan.Plan;
-import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.ListPage;
@@ -17,7 +16,6 @@ import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -50,9 +48,7 @@ public final class GroupRoutes {
         var group = request.parameter("group");
         var description = GroupDescription.of(request.kafka(), group);
         var coordination = description.coordination();
-        var stalls = description.type().equals("share")
-                ? new QueueQueries(request.kafka()).stalls(group)
-                : List.<QueueStall>of();
+        var stalls = QueueStall.ofGroup(request.kafka(), group, description);
         return RestResponse.json(200, out -> {
             out.startObject()
                     .field("group_id", group)
