@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -127,6 +128,18 @@ final class RunningClient implements AutoCloseable {
                     new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
                 consumer.subscribe(List.of(topic));
                 while (!client.isStopping) for (var job : consumer.poll(PAUSE)) client.values.add(job.value());
+            }
+        });
+    }
+
+    /// Repeats a step, which returns what it has written or read.
+    ///
+    /// @param step gets the number of values so far
+    static RunningClient repeating(String name, IntFunction<List<String>> step) {
+        return new RunningClient(name, client -> {
+            while (!client.isStopping) {
+                client.values.addAll(step.apply(client.values.size()));
+                Thread.sleep(PAUSE.multipliedBy(2));
             }
         });
     }
