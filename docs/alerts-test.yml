@@ -619,3 +619,25 @@ tests:
     promql_expr_test:
       - {eval_time: 10m, expr: &alert 'count(ALERTS{alertname="MillraceLinkStrayWrites",alertstate="firing"})'}
       - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillracePartitionersDisagree
+    interval: 1m
+    input_series:
+      - series: 'millrace_partitioner_conflict{job="millrace",instance="n1",topic="orders",client_id="shop",partitioner="crc32"}'
+        values: '_x10 1x9'
+    promql_expr_test:
+      - {eval_time: 10m, expr: &alert 'count(ALERTS{alertname="MillracePartitionersDisagree",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLateBatches
+    interval: 1m
+    input_series:
+      - series: 'millrace_late_batches_total{job="millrace",instance="n1",topic="orders"}'
+        values: '0x19 1x29'
+      # late before the first scrape of its series
+      - series: 'millrace_late_batches_total{job="millrace",instance="n1",topic="payments"}'
+        values: '_x20 1x29'
+    promql_expr_test:
+      - {eval_time: 19m, expr: &alert 'count(ALERTS{alertname="MillraceLateBatches",alertstate="firing"})'}
+      - {eval_time: 22m, expr: *alert, exp_samples: [{value: 2}]}
+      - {eval_time: 40m, expr: *alert}

@@ -176,6 +176,21 @@ groups:
           summary: "the lag of group {{ $labels.group }} takes {{ $value }} % of the retention of {{ $labels.topic }}"
           action: "At 100 % unread records are deleted. Raise the retention; `millrace why GROUP` names the cause."
 
+      - alert: MillracePartitionersDisagree
+        expr: max by (topic, client_id, software, partitioner) (millrace_partitioner_conflict{job="millrace"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "client {{ $labels.client_id }} places keys of {{ $labels.topic }} with {{ $labels.partitioner }}, unlike other clients or the topic's setting"
+          action: "`millrace why TOPIC` names the fix for each client, such as partitioner=murmur2_random for librdkafka."
+
+      - alert: MillraceLateBatches
+        expr: max by (topic) (increase(millrace_late_batches_total{job="millrace"}[15m])) > 0 or max by (topic) (millrace_late_batches_total{job="millrace"} unless millrace_late_batches_total{job="millrace"} offset 15m) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "moved keys have reached an old partition of {{ $labels.topic }} after its split, and may be read out of order"
+          action: "`millrace why TOPIC` and the leader's log name the producer. Restart it if it keeps the old number of partitions."
+
       - alert: MillraceRecordsDeletedUnread
         expr: |
           sum by (group, topic) (

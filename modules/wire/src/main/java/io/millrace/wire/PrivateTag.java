@@ -20,6 +20,12 @@ public enum PrivateTag {
     /// Marks a request whose records come from outside the cluster. They are checked like those of a client even if
     /// a node sends them. A node's own records are exempt from limits on size and schema.
     RELAYED(20_030),
+    /// Appends nothing: a batch that the partition does not have yet is refused with `UNKNOWN_PRODUCER_ID`.
+    ONLY_DUPLICATES(20_170),
+
+    /// The records follow earlier records of their keys, so they say nothing about the sender's partitioner.
+    WRITTEN_AGAIN(20_171),
+
     ORIGINAL_TIMESTAMP(20_000),
     REFUSED_AFTER_APPEND(20_001),
 

@@ -135,6 +135,11 @@ class ConsoleScenario {
     }
 
     @Test
+    void aMessageKeepsItsPartitionAndTheTopicGrowsInOrder(BrokerProcess broker) {
+        new TopicPageSteps(browser, broker).aMessageKeepsItsPartitionAndTheTopicGrowsInOrder();
+    }
+
+    @Test
     void aDiskQuotaShowsItsUse(BrokerProcess broker) {
         new TopicPageSteps(browser, broker).aDiskQuotaShowsItsUse();
     }

@@ -98,14 +98,15 @@ class GrowingTopicScenario {
         for (var program : programs) assertEquals(List.of(), program.lines("failed"));
         readers.forEach((name, read) -> assertEquals(List.of(), overtaken(read.get()), name));
         assertFalse(TestTopics.endOffsets(cluster.bootstrap(), TOPIC).containsValue(0L), "a partition is empty");
-        var plain = closedLater(consumer("plain", "consumer", PLAIN));
+        var plain = consumer("plain", "consumer", PLAIN);
+        closedLater(plain::stop);
         plain.awaitCount(RunningClient.valuesOf(java).size() + ofIdle.size());
         assertNotEquals(List.of(), overtaken(RunningClient.valuesOf(plain)));
     }
 
     @AfterEach
-    void closeAll() throws Exception {
-        for (var resource : resources) resource.close();
+    void closeAll() {
+        assertAll(resources.stream().map(resource -> resource::close));
     }
 
     private <T extends AutoCloseable> T closedLater(T resource) {
@@ -161,7 +162,7 @@ class GrowingTopicScenario {
 
     /// @param members one after the other
     private void addReader(String name, RunningClient... members) {
-        for (var member : members) closedLater(member);
+        for (var member : members) closedLater(member::stop);
         readers.put(name, () -> RunningClient.valuesOf(members));
     }
 

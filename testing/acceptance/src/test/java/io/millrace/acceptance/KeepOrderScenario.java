@@ -9,15 +9,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.cli.CliRun;
 import io.millrace.wire.Partitioner;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
@@ -186,11 +189,6 @@ class KeepOrderScenario {
         }
     }
 
-    private void assertPlacedBy(Partitioner partitioner, int partitions, List<ConsumerRecord<byte[], byte[]>> records) {
-        for (var record : records)
-            assertEquals(partitioner.partitionOf(ByteBuffer.wrap(record.key()), partitions), record.partition());
-    }
-
     @Test
     void httpAndTheCommandLineUseTheDeclaredPartitioner() {
         assertSays(0, "topic alter @ --config partitioner=crc32");
@@ -199,6 +197,115 @@ class KeepOrderScenario {
 
         var records = TestTopics.readAll(broker, topic);
         assertEquals(2 * KEYS, records.size());
-        assertPlacedBy(Partitioner.CRC32, 2, records);
+        for (var record : records)
+            assertEquals(Partitioner.CRC32.partitionOf(ByteBuffer.wrap(record.key()), 2), record.partition());
+    }
+
+    /// Writes all keys as a client with this partitioner  would.
+    private void writeAs(String client, ToIntFunction<ByteBuffer> partitioner, String acks) {
+        try (var producer = broker.producer(Map.of("client.id", client, "acks", acks))) {
+            for (var key : forEachKey("KEY").lines().toList()) {
+                var _ = producer.send(new ProducerRecord<>(
+                        topic, partitioner.applyAsInt(StandardCharsets.UTF_8.encode(key)), key, "0"));
+            }
+        }
+    }
+
+    private void awaitSplits(String state) {
+        Await.until(
+                "splits that are " + state,
+                () -> describe().path("splits").findValuesAsText("state").stream()
+                        .allMatch(state::equals));
+    }
+
+    @Test
+    void clientsThatDisagreeAreNamedForTheTopicAndItsOrderedQueue() {
+        assertSays(0, "queue create @.queue --topic @ --order key");
+        write(api, 1);
+        assertSays(0, "why @");
+        writeAs("shop", key -> Partitioner.CRC32.partitionOf(key, 2), "all");
+
+        var conflict = "client shop at 127.0.0.1 places them with crc32, but client http at 127.0.0.1 uses murmur2";
+        assertSays(0, "topic describe @", conflict, "Remove partitioner.class");
+        assertSays(1, "why @", conflict);
+        assertSays(1, "why @.queue", conflict);
+        assertSays(0, "topic alter @ --config partitioner=crc32");
+        assertTrue(
+                describe().at("/key_conflicts/0/summary").asText().endsWith("murmur2, but the topic declares crc32."));
+    }
+
+    @Test
+    void thePlanNamesTheProducersThatItDoesNotCover() {
+        writeAs("odd", _ -> 0, "0");
+        Await.until(
+                "the records",
+                () -> describe().at("/partitions/0/latest_offset").asInt() == KEYS);
+
+        assertSays(0, GROW + " --dry-run", "unknown partitioner: client odd", "acks=0: client odd");
+    }
+
+    @Test
+    void whyNamesTheProducerThatHasOpenedASplitAgain() {
+        assertSays(0, GROW);
+        awaitSplits("sealed");
+        assertSays(0, "topic alter @ --config split.quiet.ms=600000");
+        writeAs("stale", key -> Partitioner.MURMUR2.partitionOf(key, 2), "all");
+
+        assertSays(1, "why @", "after the split, 2 times");
+        var diagnoses = new Diagnoses(api, broker.bootstrap());
+        diagnoses.run(diagnoses.expect("topics/" + topic, "open_split", "came from client stale"));
+        awaitSplits("final");
+    }
+
+    @Test
+    void aRequestThatIsRepeatedAfterAGrowthWritesNothing() {
+        var before = api.with("Idempotency-Key", "before");
+        var after = api.with("Idempotency-Key", "after");
+        var first = write(before, 1);
+        assertSays(0, GROW);
+        awaitSplits("sealed");
+        var second = write(after, 2);
+        assertSays(0, "topic alter @ --partitions 8 --keep-order");
+
+        assertEquals(List.of(first, second), List.of(write(before, 1), write(after, 2)));
+        assertEquals(2 * KEYS, TestTopics.readAll(broker, topic).size());
+        assertEquals(Set.of("0"), Set.copyOf(describe().findValuesAsText("late_batches")));
+    }
+
+    @Test
+    void aMessageThatIsWrittenAgainFollowsItsKeyAndIsNotLate() {
+        writeAs("shop", key -> Partitioner.CRC32.partitionOf(key, 2), "all");
+        assertSays(0, GROW);
+        awaitSplits("sealed");
+
+        for (var message : send(200, "GET", "topics/@/messages", "").path("messages")) {
+            var written = send(
+                    201, "POST", "topics/@/messages?original_offset=" + message.path("offset"), message.toString());
+            var key = StandardCharsets.UTF_8.encode(message.path("key").asText());
+            assertEquals(
+                    Partitioner.CRC32.partitionOf(key, 4),
+                    written.path("partition").asInt());
+        }
+        assertSays(0, "why @");
+    }
+
+    @Test
+    void httpWithoutAGroupBeginsTheChildrenAfterTheSplit() {
+        assertSays(0, GROW + " --config split.quiet.ms=600000");
+        write(api, 1);
+
+        assertEquals(
+                Set.of("0", "1"),
+                Set.copyOf(send(200, "GET", "topics/@/messages", "").findValuesAsText("partition")));
+        assertSays(0, "topic alter @ --config split.quiet.ms=100");
+        awaitSplits("sealed");
+        var next = send(200, "GET", "topics/@/messages", "")
+                .path("next_offsets")
+                .toString()
+                .replaceAll("[{}\"]", "");
+        assertEquals(
+                Set.of("2", "3"),
+                Set.copyOf(
+                        send(200, "GET", "topics/@/messages?offset=" + next, "").findValuesAsText("partition")));
     }
 }

@@ -91,6 +91,27 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         api.expect(404, "DELETE", "consumer-groups/" + topic + ".billing", "");
     }
 
+    void aMessageKeepsItsPartitionAndTheTopicGrowsInOrder() {
+        var topic = TestTopics.create(broker, "console-keys", 2, Map.of("partitioner", "murmur2"));
+        write(topic, "{\"key\": \"a\", \"value\": \"misplaced\", \"partition\": 1}");
+        open("#/topics/" + topic);
+        browser.awaitText(".problem", "the topic declares murmur2");
+        browser.click(".message .value");
+        browser.clickText("Write again");
+        browser.clickText("Write");
+        browser.awaitText("#notes", "Written to partition 1, offset 1");
+
+        browser.clickText("Settings");
+        browser.awaitText("td", "partitioner");
+        browser.clickText("Add partitions");
+        browser.awaitText("dialog", "50% of the keys move");
+        browser.click("dialog input[name=order]");
+        browser.clickText("Add");
+        browser.awaitText(".summary", "4 partitions");
+        open("#/topics/" + topic + "/partitions");
+        browser.awaitText("td[data-name=Growth]", "2 to 4");
+    }
+
     void aDiskQuotaShowsItsUse() {
         var topic = TestTopics.create(broker, "console-quota", 1);
         write(topic, "{\"value\": \"%s\"}".formatted("x".repeat(200 << 10)));

@@ -166,9 +166,10 @@ final class MetadataResponseBuilder {
     }
 
     private SplitsField splitsOf(Topic topic) {
-        var declared =
-                context.image().config(ConfigResource.topic(topic.name())).get(TopicSettings.PARTITIONER.name());
-        return new SplitsField(Partitioner.named(declared).orElse(null), topic.splits());
+        var settings = context.image().config(ConfigResource.topic(topic.name()));
+        boolean isEnforced = Boolean.parseBoolean(settings.get(TopicSettings.ENFORCE_PARTITIONER.name()));
+        var declared = Partitioner.named(settings.get(TopicSettings.PARTITIONER.name()));
+        return new SplitsField(declared.orElse(isEnforced ? Partitioner.MURMUR2 : null), topic.splits());
     }
 
     private static MetadataResponseTopic withPartitions(Topic topic, List<MetadataResponsePartition> partitions) {

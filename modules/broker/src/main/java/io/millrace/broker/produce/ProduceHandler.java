@@ -77,8 +77,13 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
     /// @param transactionalId null for a producer without transactions; `appendOptions` then applies to every
     ///     partition unchanged
     /// @param isFromNode      whether a node of the cluster sends the request
+    /// @param takesOnlyDuplicates see [PrivateTag#ONLY_DUPLICATES]
     private record RequestOptions(
-            AppendOptions appendOptions, @Nullable String transactionalId, short version, boolean isFromNode) {}
+            AppendOptions appendOptions,
+            @Nullable String transactionalId,
+            short version,
+            boolean isFromNode,
+            boolean takesOnlyDuplicates) {}
 
     /// The batch for one partition.
     private record PartitionBatch(Uuid topicId, TopicProduceData topic, PartitionProduceData data) {
@@ -125,7 +130,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         boolean isFromNode = ConnectionState.isNode(context.connection()) && !PrivateTag.RELAYED.isIn(request);
         var options = new AppendOptions(acks, request.timeoutMs());
         var ownOptions = isFromNode ? options.fromNode() : options;
-        var requestOptions = new RequestOptions(ownOptions, request.transactionalId(), context.version(), isFromNode);
+        var requestOptions = new RequestOptions(
+                ownOptions,
+                request.transactionalId(),
+                context.version(),
+                isFromNode,
+                PrivateTag.ONLY_DUPLICATES.isIn(request));
         var results = (acks < -1 || acks > 1)
                 ? Promise.completed(refuseAcks(context, batches))
                 : append(context, batches, requestOptions);
@@ -236,9 +246,16 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         if (request.version() < FIRST_VERSION_WITH_ZSTD && isZstd(records)) {
             return Promise.completed(refused(Errors.UNSUPPORTED_COMPRESSION_TYPE, release));
         }
+        if (request.takesOnlyDuplicates() && partition.isLeader() && !isDuplicate(partition, records))
+            return Promise.completed(refused(Errors.UNKNOWN_PRODUCER_ID, release));
         return request.isFromNode() && areDelayed(partition, records)
                 ? DelayedAppends.of(partition).appendFromNode(records, options, release)
                 : partition.append(records, options, release);
+    }
+
+    private static boolean isDuplicate(Partition partition, ByteBuffer records) {
+        return records.remaining() >= RecordBatch.HEADER_BYTES
+                && partition.mirror().contains(new RecordBatch(records, records.position()));
     }
 
     /// Whether the records are delivered later, or were.

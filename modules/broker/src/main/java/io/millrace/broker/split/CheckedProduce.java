@@ -14,6 +14,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ final class CheckedProduce {
         var writer = user.writer(image, topic, runtime.samples(), nowNs);
         if (writer == null) return;
         var layout = writer.layout(image, topic);
+        if (!layout.isEnforced() && PrivateTag.WRITTEN_AGAIN.isIn(request)) return;
         for (var partition : data.partitionData()) {
             boolean isSampled = writer.takeSample(nowNs);
             if (isSampled || layout.checksEveryKey()) check(data, partition, writer, layout);

@@ -75,6 +75,7 @@ public final class SplitRuntime {
     public ApiHandler<ProduceRequestData, ProduceResponseData> produce(
             ApiHandler<ProduceRequestData, ProduceResponseData> handler) {
         return (context, request) -> {
+            if (PrivateTag.ONLY_DUPLICATES.isIn(request)) return handler.handle(context, request);
             if (!ConnectionState.isNode(context.connection()) || PrivateTag.RELAYED.isIn(request))
                 return new CheckedProduce(this, context, request).handle(handler);
             new LateDeliveries(this, context.image()).count(request);

@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.ClusterAdmin;
-import io.millrace.client.topic.KeyLayout;
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.wire.Partitioner;
 import java.nio.ByteBuffer;
@@ -38,7 +38,7 @@ final class DeclaredPartitioner {
 
     private Partitioner ask(String topic) throws Exception {
         try (var admin = connect.call()) {
-            return KeyLayout.of(TopicMetadata.find(ClusterAdmin.kafka(admin), topic, false))
+            return TopicKeys.of(TopicMetadata.find(ClusterAdmin.kafka(admin), topic, false))
                     .partitioner();
         } catch (UnsupportedVersionException _) {
             return Partitioner.MURMUR2; // an old Kafka

@@ -10,9 +10,10 @@ import io.millrace.client.FieldNames;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
-import io.millrace.client.topic.KeyLayout;
+import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Parameters;
             "  \"partitions\":[{\"partition\",\"leader\",\"replicas\",\"inSync\",\"earliest\",\"latest\",\"sizeBytes\"}],",
             "  \"moves\":[{\"partition\",\"adding\",\"removing\",\"copiedPercent\"}],",
             "  \"splits\":[{\"partition\",\"from\",\"to\",\"state\",\"offset\",\"lateBatches\"}],",
-            "  \"heldBy\":[{\"group\",\"records\"}],",
+            "  \"keyConflicts\":[{\"summary\",\"fix\"}],\"heldBy\":[{\"group\",\"records\"}],",
             "  \"configs\":[{\"name\",\"value\",\"source\"}]}"
         })
 final class TopicDescribe extends AdminCommand {
@@ -99,10 +100,13 @@ final class TopicDescribe extends AdminCommand {
                 .filter(entry ->
                         !entry.source().equals("default") || entry.name().equals(DURABILITY))
                 .toList();
+        var writers = KeyWriters.of(kafka(), topic, earliest::containsKey);
         if (json) {
-            printJson(topic, rows, moves, held, differing);
+            printJson(topic, rows, moves, held, differing, writers);
         } else {
             printText(topic, rows, moves, held, differing);
+            for (var conflict : writers.conflicts())
+                out().println("\n%s\n  %s".formatted(conflict.summary(), conflict.fix()));
             if (!held.isEmpty() && isUnlimited(settings)) warnOfUnlimitedRetention(held);
         }
         return ExitCode.OK;
@@ -151,7 +155,7 @@ final class TopicDescribe extends AdminCommand {
                     row.sizeBytes() == null ? null : ByteSizeFormat.format(row.sizeBytes()));
         }
         print(table);
-        printSplits(KeyLayout.of(topic).splits());
+        printSplits(TopicKeys.of(topic).splits());
         if (!moves.isEmpty()) {
             out().println("");
             var moving = new Table("PARTITION", "ADDING", "REMOVING", "COPIED");
@@ -195,7 +199,8 @@ final class TopicDescribe extends AdminCommand {
             List<Row> rows,
             List<ReplicaMove> moves,
             List<HeldRecords> held,
-            List<Setting> configs)
+            List<Setting> configs,
+            KeyWriters writers)
             throws Exception {
         print(Json.object(
                 "name",
@@ -228,7 +233,9 @@ final class TopicDescribe extends AdminCommand {
                                 "removing", move.removing(),
                                 "copiedPercent", move.copiedPercent())),
                 "splits",
-                KeyLayout.of(topic).splitsToJson(FieldNames.CAMEL_CASE),
+                writers.keys().splitsToJson(FieldNames.CAMEL_CASE),
+                "keyConflicts",
+                writers.conflictsToJson(),
                 "heldBy",
                 Json.array(held, group -> Json.object("group", group.group(), "records", group.count())),
                 "configs",

@@ -57,16 +57,19 @@ final class ActiveClients {
     }
 
     private static Cost cost(String subject, String use, List<ClientIdentity> clients) {
-        return new Cost(Kind.CLIENT, subject, use + names(clients), (long) clients.size());
+        return new Cost(
+                Kind.CLIENT,
+                subject,
+                use + listed(clients.stream().map(ActiveClients::name).toList()),
+                (long) clients.size());
     }
 
-    /// Such as `shop (alice at 10.0.0.7) and 2 more`.
-    static String names(List<ClientIdentity> clients) {
+    static String name(ClientIdentity client) {
+        return "%s (%s at %s)".formatted(ClientIdentity.shortened(client.clientId()), client.user(), client.address());
+    }
+
+    static String listed(List<String> clients) {
         var rest = clients.size() > MAX_NAMED ? " and %d more".formatted(clients.size() - MAX_NAMED) : "";
-        return clients.stream()
-                .limit(MAX_NAMED)
-                .map(client -> "%s (%s at %s)"
-                        .formatted(ClientIdentity.shortened(client.clientId()), client.user(), client.address()))
-                .collect(Collectors.joining(", ", "", rest));
+        return clients.stream().limit(MAX_NAMED).collect(Collectors.joining(", ", "", rest));
     }
 }

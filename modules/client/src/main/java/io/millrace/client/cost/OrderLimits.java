@@ -11,17 +11,21 @@ import io.millrace.client.group.GroupCatalog;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.plan.Cost;
+import io.millrace.client.topic.KeyWriters;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.GroupSettings;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.KeyReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +63,24 @@ final class OrderLimits {
 
     /// Returns whether all writers are known.
     private boolean findWriters() throws IOException, InterruptedException {
-        return true;
+        var writers = KeyWriters.of(kafka, TopicMetadata.require(kafka, topic), _ -> true);
+        addWriters(
+                "producers with an unknown partitioner",
+                writers,
+                report -> report.partitioners().isEmpty());
+        addWriters("producers with acks=0", writers, KeyReport::isUnacknowledged);
+        if (writers.keys().partitions() == 1 && !writers.reports().isEmpty())
+            add("unknown for producers with a partitioner of their own, which one partition does not show", null);
+        return writers.isComplete();
+    }
+
+    private void addWriters(String kind, KeyWriters writers, Predicate<KeyReport> isOfKind) {
+        addClients(
+                kind,
+                writers.reports().stream()
+                        .filter(isOfKind)
+                        .map(KeyWriters::name)
+                        .distinct());
     }
 
     /// Returns whether all readers are known.
@@ -83,7 +104,8 @@ final class OrderLimits {
                         .filter(client -> !members.contains(List.of(client.clientId(), client.address())))
                         // Millrace's own readers begin with the parents
                         .filter(client ->
-                                !List.of(KafkaSession.CLIENT_ID, "millrace-cli").contains(client.clientId())));
+                                !List.of(KafkaSession.CLIENT_ID, "millrace-cli").contains(client.clientId()))
+                        .map(ActiveClients::name));
         return clients.gaps().isEmpty();
     }
 
@@ -110,10 +132,10 @@ final class OrderLimits {
                     1L);
     }
 
-    private void addClients(String kind, Stream<ClientIdentity> found) {
+    private void addClients(String kind, Stream<String> found) {
         var clients = found.toList();
         if (!clients.isEmpty())
-            add("not kept for %s: %s".formatted(kind, ActiveClients.names(clients)), (long) clients.size());
+            add("not kept for %s: %s".formatted(kind, ActiveClients.listed(clients)), (long) clients.size());
     }
 
     private void add(String text, @Nullable Long count) {

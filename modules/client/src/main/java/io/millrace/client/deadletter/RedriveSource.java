@@ -1,9 +1,11 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.model.Splits;
 import io.millrace.wire.Partitioner;
 import io.millrace.wire.SplitsField;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -42,11 +44,8 @@ record RedriveSource(
         if (keys.partitioner() != null || former < 0)
             return Objects.requireNonNullElse(keys.partitioner(), Partitioner.MURMUR2)
                     .partitionOf(key, partitions);
-        for (var split : keys.splits().of(former))
-            for (var partitioner : Partitioner.values())
-                if (!split.isPassedAt(offset) && partitioner.partitionOf(key, split.from()) == former)
-                    return partitioner.partitionOf(key, partitions);
-        return former;
+        return new TopicKeys(partitions, null, keys.splits())
+                .descendantOf(key, former, offset, List.of(Partitioner.values()));
     }
 
     /// Whether a dead letter is from an earlier topic of this name.

@@ -2,7 +2,7 @@ package io.millrace.client.group;
 
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
-import io.millrace.client.topic.KeyLayout;
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.Split;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public record WithheldPartitions(String topic, List<Integer> partitions, Set<Spl
         if (description.isShared() || isStreams || assigned.isEmpty()) return List.of();
         var found = new ArrayList<WithheldPartitions>();
         for (var topic : TopicMetadata.withSplits(kafka, List.copyOf(assigned.keySet()))) {
-            var layout = KeyLayout.of(topic);
+            var layout = TopicKeys.of(topic);
             var owned = assigned.getOrDefault(topic.name(), Set.of());
             if (layout.splits().isEmpty() || owned.size() == layout.partitions()) continue;
             var positions = new TreeMap<Integer, Long>();
@@ -48,7 +48,7 @@ public record WithheldPartitions(String topic, List<Integer> partitions, Set<Spl
     }
 
     private static Optional<WithheldPartitions> of(
-            String topic, KeyLayout layout, Set<Integer> owned, Map<Integer, Long> positions) {
+            String topic, TopicKeys layout, Set<Integer> owned, Map<Integer, Long> positions) {
         var partitions = new ArrayList<Integer>();
         var splits = new LinkedHashSet<Split>();
         for (int partition = 0; partition < layout.partitions(); partition++) {

@@ -7,7 +7,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.read.StoredMessage;
-import io.millrace.client.topic.KeyLayout;
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -62,7 +62,7 @@ public record OffsetTransaction(
     private Map<Target, List<NewMessage>> batches(RequestSender kafka) throws IOException, InterruptedException {
         var batches = new LinkedHashMap<Target, List<NewMessage>>();
         for (var entry : messages.entrySet()) {
-            var layout = KeyLayout.of(TopicMetadata.require(kafka, entry.getKey()));
+            var layout = TopicKeys.of(TopicMetadata.require(kafka, entry.getKey()));
             int partitions = layout.partitions();
             int withoutKey = ThreadLocalRandom.current().nextInt(partitions);
             for (var message : entry.getValue()) {

@@ -6,11 +6,14 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.produce.IdempotentProducers.Partition;
 import io.millrace.client.produce.IdempotentProducers.Producer;
-import io.millrace.client.topic.KeyLayout;
+import io.millrace.client.topic.KeyWriters;
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.Split;
 import io.millrace.model.access.Operation;
+import io.millrace.model.record.OneTimeProducers;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.io.IOException;
@@ -87,37 +90,84 @@ public final class TopicProducer {
     /// @param limit counts the batches with an idempotency key
     public List<Outcome> write(List<NewMessage> messages, RecognizedBatches limit)
             throws IOException, InterruptedException {
-        addBatches(messages, requireTopic());
+        return write(messages, limit, null);
+    }
+
+    /// Like [#write], for a message that was read at `offset` of its partition. It stays there, unless a split has
+    /// moved its key.
+    public List<Outcome> writeAgain(NewMessage message, long offset, RecognizedBatches limit)
+            throws IOException, InterruptedException {
+        var writers = KeyWriters.of(kafka, TopicMetadata.require(kafka, topic), _ -> true);
+        int partition = Objects.requireNonNull(message.partition());
+        var key = message.key();
+        if (key != null) partition = writers.keys().descendantOf(key, partition, offset, writers.likeliestFirst());
+        var placed = new NewMessage(key, message.value(), message.headers(), partition, message.timestamp());
+        return write(List.of(placed), limit, PrivateTag.WRITTEN_AGAIN);
+    }
+
+    /// @param tag for the requests that append
+    private List<Outcome> write(List<NewMessage> messages, RecognizedBatches limit, @Nullable PrivateTag tag)
+            throws IOException, InterruptedException {
+        var target = requireTopic();
+        var keys = announcedKeys(target);
+        for (var message : messages) {
+            boolean exists = Objects.requireNonNullElse(message.partition(), 0) < keys.partitions();
+            outcomes.add(exists ? null : new Outcome.Failed(new Failure.NoSuchPartition(topic, keys.partitions())));
+        }
+        if (idempotencyKey != null) findEarlierAttempts(messages, target, keys);
+        addBatches(messages, target, keys);
         if (idempotencyKey != null)
             limit.add(batches.size(), kafka.image().nodes().size(), System.nanoTime());
-        // With acks=0 and acks=1, a leader can lose what it has confirmed: the next batch would be out of order.
-        if (acks == ACKS_ALL) for (var batch : batches.values()) batch.setProducer(producerOf(batch));
-        while (!batches.isEmpty()) {
-            writeOnce();
-            if (!batches.isEmpty()) Thread.sleep(RETRY);
-        }
+        writeBatches(tag);
         var all = new ArrayList<Outcome>(outcomes.size());
         for (var outcome : outcomes) all.add(Objects.requireNonNull(outcome));
         return all;
     }
 
-    private void addBatches(List<NewMessage> messages, Topic target) {
-        var layout = KeyLayout.of(kafka.image(), target);
+    /// A node tells a new number of partitions only when all nodes have it. Otherwise the client's next request could
+    /// get the old number at another node. A split is sealed only after that.
+    private TopicKeys announcedKeys(Topic target) throws IOException, InterruptedException {
+        return target.splits().all().stream().anyMatch(Split::isOpen)
+                ? TopicKeys.of(TopicMetadata.require(kafka, topic))
+                : TopicKeys.of(kafka.image(), target);
+    }
+
+    /// An attempt before a recent growth has made other batches. Those that their partitions have give their messages
+    /// an outcome.
+    private void findEarlierAttempts(List<NewMessage> messages, Topic target, TopicKeys keys)
+            throws InterruptedException {
+        for (var growth : keys.splits().growths()) {
+            if (System.currentTimeMillis() - growth.timeMs() > OneTimeProducers.EXPIRATION.toMillis() + TIMEOUT_MS)
+                continue;
+            addBatches(messages, target, keys.withPartitions(growth.from()));
+            writeBatches(PrivateTag.ONLY_DUPLICATES);
+        }
+    }
+
+    private void writeBatches(@Nullable PrivateTag tag) throws InterruptedException {
+        // With acks=0 and acks=1, a leader can lose what it has confirmed: the next batch would be out of order.
+        if (acks == ACKS_ALL) for (var batch : batches.values()) batch.setProducer(producerOf(batch));
+        while (!batches.isEmpty()) {
+            writeOnce(tag);
+            if (!batches.isEmpty()) Thread.sleep(RETRY);
+        }
+    }
+
+    /// Of the messages without an outcome.
+    private void addBatches(List<NewMessage> messages, Topic target, TopicKeys layout) {
         int partitions = layout.partitions();
         int withoutKey = idempotencyKey == null
                 ? ThreadLocalRandom.current().nextInt(partitions)
                 : idempotencyKey.partition(partitions);
         for (int i = 0; i < messages.size(); i++) {
             int partition = partitionOf(messages.get(i), layout, withoutKey);
-            boolean exists = partition < partitions;
-            if (exists)
+            if (outcomes.get(i) == null && partition < partitions)
                 batches.computeIfAbsent(partition, _ -> new MessageBatch(new Partition(target.id(), partition)))
                         .add(i, messages.get(i));
-            outcomes.add(exists ? null : new Outcome.Failed(new Failure.NoSuchPartition(topic, partitions)));
         }
     }
 
-    static int partitionOf(NewMessage message, KeyLayout layout, int withoutKey) {
+    static int partitionOf(NewMessage message, TopicKeys layout, int withoutKey) {
         if (message.partition() != null) return message.partition();
         var key = message.key();
         return key == null ? withoutKey : layout.partitioner().partitionOf(key, layout.partitions());
@@ -130,15 +180,21 @@ public final class TopicProducer {
     }
 
     /// Sends what has no outcome yet to the leaders. What has to be sent again stays in `batches`.
-    private void writeOnce() throws InterruptedException {
+    private void writeOnce(@Nullable PrivateTag tag) throws InterruptedException {
         var byLeader = new TreeMap<Integer, List<MessageBatch>>();
         for (var batch : batches.values())
             byLeader.computeIfAbsent(leaderOf(batch), _ -> new ArrayList<>()).add(batch);
         for (var entry : byLeader.entrySet()) {
             try {
-                var results = send(entry.getKey(), entry.getValue());
-                for (var batch : entry.getValue())
-                    onResult(batch, results.get(batch.partition().index()));
+                var results = send(entry.getKey(), entry.getValue(), tag);
+                for (var batch : entry.getValue()) {
+                    var result = results.get(batch.partition().index());
+                    boolean isNew = tag == PrivateTag.ONLY_DUPLICATES
+                            && result != null
+                            && result.errorCode() == Errors.UNKNOWN_PRODUCER_ID.code();
+                    if (isNew) batches.remove(batch.partition().index());
+                    else onResult(batch, result);
+                }
             } catch (UnansweredException e) {
                 for (var batch : entry.getValue()) onUnanswered(batch, e);
             }
@@ -202,7 +258,8 @@ public final class TopicProducer {
     }
 
     /// The results by partition; empty with acks=0.
-    private Map<Integer, PartitionProduceResponse> send(int leader, List<MessageBatch> toWrite)
+    private Map<Integer, PartitionProduceResponse> send(
+            int leader, List<MessageBatch> toWrite, @Nullable PrivateTag tag)
             throws UnansweredException, InterruptedException {
         var data = new TopicProduceData().setName(topic);
         for (var batch : toWrite)
@@ -216,6 +273,7 @@ public final class TopicProducer {
                 .setTimeoutMs((int) Math.max(1, remainingMs))
                 .setTopicData(new TopicProduceDataCollection(List.of(data).iterator()));
         PrivateTag.RELAYED.add(request);
+        if (tag != null) tag.add(request);
         // a client that exceeds its quota has to wait longer
         var timeout = Duration.ofMillis(TIMEOUT_MS * 2L);
         var response = kafka.send(leader, Call.of(request), timeout);

@@ -52,7 +52,7 @@ public final class TopicMetadata {
         return among(kafka, names, new MetadataRequestData());
     }
 
-    /// The same for [KeyLayout].
+    /// The same for [TopicKeys].
     public static List<MetadataResponseTopic> withSplits(RequestSender kafka, List<String> names)
             throws IOException, InterruptedException {
         return among(kafka, names, PrivateTag.SPLITS.add(new MetadataRequestData()));

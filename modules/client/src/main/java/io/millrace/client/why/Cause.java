@@ -35,7 +35,10 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         NOT_COMMITTING,
         SLOW,
         NOT_ASSIGNED,
+        OPEN_SPLIT,
         DELETED_UNREAD,
+        PARTITIONER,
+        LATE_BATCHES,
         DEMOTED,
         OUT_OF_SYNC;
 

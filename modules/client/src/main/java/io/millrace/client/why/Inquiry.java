@@ -18,8 +18,11 @@ import io.millrace.client.queue.QueuePartition;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
 import io.millrace.client.read.CommittedRecords;
+import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.client.topic.ViewDefinition;
+import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.metadata.activity.ConditionsCodec;
@@ -31,6 +34,7 @@ import io.millrace.model.activity.Conditions;
 import io.millrace.model.activity.GroupEvent;
 import io.millrace.model.activity.ReaderReport;
 import io.millrace.wire.ActivityField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +51,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +85,9 @@ public final class Inquiry {
 
     /// They hide no other causes.
     private final List<Cause> losses = new ArrayList<>();
+
+    /// They hold up nothing, so they neither change the status nor hide other causes.
+    private final List<Cause> disorder = new ArrayList<>();
 
     /// By node id. The cluster works around these nodes, so they neither change the status nor hide other causes.
     private final Map<Integer, Cause> demotions = new TreeMap<>();
@@ -120,6 +129,7 @@ public final class Inquiry {
         nodeCauses.ofCutOff().ifPresent(causes::add);
         causes.addAll(demotions.values());
         causes.addAll(losses);
+        causes.addAll(disorder);
         return new Diagnosis(type, name, "The %s %s %s.".formatted(type, name, status), causes, List.copyOf(gaps));
     }
 
@@ -144,6 +154,7 @@ public final class Inquiry {
                 .filter(cause -> !isBlocked || cause.kind() != Cause.Kind.REFUSED)
                 .forEach(causes::add);
         findTransactions(probe, ends, probe.stableEnds());
+        findDisorder(topic, ends.keySet()).ofOpenSplits().ifPresent(causes::add);
         if (isBlocked) return "is not writable, in some or all partitions";
         PartitionCauses.ofLaggingReplicas(topic, demotions.keySet()).ifPresent(causes::add);
         if (!ofWriters.isEmpty()) return "is writable, but some clients are refused or slowed down";
@@ -173,6 +184,7 @@ public final class Inquiry {
             return "cannot be joined or described";
         }
         var backlogs = backlogs(group, description, clients);
+        if (!disorder.isEmpty() && description.isShared() && isUnordered(group)) disorder.clear();
         var events = conditions(query)
                 .flatMap(each -> each.events().stream())
                 .sorted(Comparator.comparingLong(GroupEvent::ageMs).reversed())
@@ -310,8 +322,27 @@ public final class Inquiry {
         findTransactions(probe, ends, stableEnds);
         findHotPartition(probe, backlogs);
         findLosses(topic, progress, starts, ends);
+        findDisorder(probe.topic(), ends.keySet());
         demotions.putAll(nodeCauses.ofDemotions(probe.topic()));
         return backlogs;
+    }
+
+    /// The keys of a view are written to its source.
+    ///
+    /// @param available the partitions whose leaders respond
+    private KeyCauses findDisorder(MetadataResponseTopic topic, Set<Integer> available)
+            throws IOException, InterruptedException {
+        var view = PrivateTag.SPLITS.isIn(topic) ? ViewDefinition.find(kafka, topic.name()) : null;
+        var source = view == null ? topic : TopicMetadata.find(kafka, view.source(), false);
+        var written = source.errorCode() == Errors.NONE.code() ? source : topic;
+        var keys = new KeyCauses(written.name(), KeyWriters.of(kafka, written, available::contains), nowMs);
+        disorder.addAll(keys.ofDisorder());
+        return keys;
+    }
+
+    private boolean isUnordered(String queue) throws IOException, InterruptedException {
+        var settings = Setting.of(kafka, ConfigResource.Type.GROUP, queue).orElse(List.of());
+        return Setting.valueIn(settings, GroupSettings.SHARE_ORDER).equals("none");
     }
 
     private void findLosses(

@@ -32,7 +32,7 @@ export async function produce(topic, message, onWritten = () => {}) {
       schemas,
       h('div', {class: 'pair'},
         field('Headers', h('textarea', {name: 'headers', rows: 2, spellcheck: 'false', placeholder: 'name: value'}, headers), 'One in a line'),
-        field('Partition', h('input', {name: 'partition', type: 'number', min: 0, placeholder: 'by the key'}))),
+        field('Partition', h('input', {name: 'partition', type: 'number', min: 0, placeholder: message ? 'as before, or by a new key' : 'by the key'}))),
     ],
     submit: async values => {
       const body = isBinary
@@ -41,6 +41,10 @@ export async function produce(topic, message, onWritten = () => {}) {
         : {key: values.key === '' ? null : values.key, value: values.none ? null : values.value, headers: parseHeaders(values.headers)};
       if (values.partition) body.partition = Number(values.partition);
       const query = {schema: body.value === null ? '' : values.schema, key_schema: body.key === null ? '' : values.key_schema};
+      if (message && !values.partition && (isBinary || values.key === (message.key ?? ''))) {
+        body.partition = message.partition;
+        query.original_offset = String(message.offset);
+      }
       const written = await send('POST', path`topics/${topic}/messages`, {query, body: toJson(body, {key: query.key_schema, value: query.schema})});
       note(`Written to partition ${written.partition}, offset ${written.offset}`);
       onWritten();

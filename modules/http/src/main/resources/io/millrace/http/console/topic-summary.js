@@ -12,6 +12,7 @@ export class TopicSummary {
     this.fail = fail;
     this.count = new MessageCount(signal);
     this.element = h('p', {class: 'summary figures'});
+    this.conflicts = h('div');
     this.previous = null;
     this.perSecond = null;
     this.delayed = 0;
@@ -45,6 +46,7 @@ export class TopicSummary {
 
   show() {
     const {topic} = this;
+    replace(this.conflicts, topic.key_conflicts.map(({summary, fix}) => h('p', {class: 'problem'}, `${summary} ${fix}`)));
     const source = topic.config?.['view.source'];
     replace(this.element, [
       source && `view of ${source}`, this.messages(), this.delayed > 0 && `${count(this.delayed)} delayed`,

@@ -25,6 +25,7 @@ export async function show(container, context) {
   container.append(
     h('p', {class: 'path'}, h('a', {href: '#/topics'}, 'Topics')),
     h('div', {class: 'title'}, h('h1', null, name), summary.element),
+    summary.conflicts,
     h('div', {class: 'tabs'}, Object.entries(TABS).map(([id, title]) =>
       h('a', {href: link(name, id === 'messages' ? '' : id), 'aria-current': id === tab && 'page'}, title))),
     content);

@@ -33,7 +33,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 public final class ProduceRoute implements Route {
 
     public static final Set<String> PARAMETERS =
-            Set.of("acks", "key", "partition", "timestamp", "schema", "key_schema");
+            Set.of("acks", "key", "partition", "timestamp", "schema", "key_schema", "original_offset");
 
     private static final String BINARY = "application/octet-stream";
 
@@ -81,8 +81,8 @@ public final class ProduceRoute implements Route {
         var settings = ConfigValues.of(request.kafka().image().config(ConfigResource.topic(topic)));
         if (settings.get(TopicSettings.DELIVERY_DELAY).equals("on"))
             messages = NewMessage.cancellingEverywhere(messages);
-        var outcomes = new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers)
-                .write(messages, recognizedBatches);
+        var outcomes =
+                write(request, new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers), messages);
         if (!parsed.isBatch()) return single(topic, parsed.keysJson().getFirst(), outcomes.getFirst());
 
         boolean isComplete = outcomes.stream().allMatch(Outcome.Written.class::isInstance);
@@ -95,6 +95,16 @@ public final class ProduceRoute implements Route {
             }
             if (!isLines) out.endArray();
         });
+    }
+
+    private List<Outcome> write(RestRequest request, TopicProducer producer, List<NewMessage> messages)
+            throws Problem, IOException, InterruptedException {
+        long originalOffset = request.number("original_offset", -1, 0, Long.MAX_VALUE);
+        if (originalOffset < 0) return producer.write(messages, recognizedBatches);
+        if (messages.size() > 1 || messages.getFirst().partition() == null)
+            throw Problem.invalid(
+                    "original_offset is for one message with its partition", "send the message as it was read");
+        return producer.writeAgain(messages.getFirst(), originalOffset, recognizedBatches);
     }
 
     private static RestResponse single(String topic, String keyJson, Outcome outcome) {

@@ -4,7 +4,7 @@ import io.millrace.client.FieldNames;
 import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
-import io.millrace.client.topic.KeyLayout;
+import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;
@@ -62,6 +62,7 @@ public final class TopicRoutes {
         var earliest = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.EARLIEST);
         var latest = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.LATEST);
         var settings = Setting.ofTopic(kafka, topic.name());
+        var writers = KeyWriters.of(kafka, topic, latest::containsKey);
         var owner = Owners.of(kafka, OwnedObject.topic(topic.name()));
         return RestResponse.json(200, out -> {
             writeSummary(topic, out.startObject());
@@ -81,7 +82,9 @@ public final class TopicRoutes {
                         .field("group_id", held.group())
                         .field("messages", held.count())
                         .endObject();
-            out.endArray().jsonField("splits", Json.toJson(KeyLayout.of(topic).splitsToJson(FieldNames.SNAKE_CASE)));
+            out.endArray()
+                    .jsonField("splits", Json.toJson(writers.keys().splitsToJson(FieldNames.SNAKE_CASE)))
+                    .jsonField("key_conflicts", Json.toJson(writers.conflictsToJson()));
             writeConfig(settings, out);
             writeSettings(settings, out);
             out.endObject();
