@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.cli.CliRun;
 import io.millrace.wire.Partitioner;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -115,6 +116,49 @@ class KeepOrderScenario {
                 "topics/@/messages",
                 forEachKey("{'key': 'KEY', 'value': 1, 'headers': {'deliver-cancel': ''}}"));
         assertEquals(0, api.get("topics/" + topic + "/delayed").path("messages").asInt(-1));
+    }
+
+    @Test
+    void aClientWhoseCancellationsMissIsNamed() {
+        assertSays(0, "topic alter @ --config delivery.delay=on");
+        write(api, 1);
+        try (var producer = broker.producer(Map.of("client.id", "shop"))) {
+            for (var key : forEachKey("KEY").lines().toList()) {
+                var record = new ProducerRecord<>(
+                        topic, Partitioner.CRC32.partitionOf(StandardCharsets.UTF_8.encode(key), 2), key, "");
+                record.headers().add("deliver-cancel", null);
+                var _ = producer.send(record);
+            }
+        }
+        assertSays(1, "why @", "client shop", "crc32");
+    }
+
+    @Test
+    void aDelayedRecordThatReachesItsParentAfterTheSplitIsCounted() throws IOException {
+        assertSays(0, "topic alter @ --config delivery.delay=on --config partitioner=murmur2");
+        // its transaction keeps a record waiting for as long as the test needs
+        try (var producer = broker.producer(Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (var key : forEachKey("KEY").lines().toList()) {
+                var record = new ProducerRecord<>(topic, key, "1");
+                record.headers().add("deliver-after", Utils.utf8("1"));
+                var _ = producer.send(record);
+            }
+            producer.flush();
+            assertSays(0, GROW);
+            awaitSplits("sealed");
+            producer.commitTransaction();
+        }
+        Await.until(
+                "the records",
+                () -> api.get("topics/" + topic + "/messages").path("messages").size() == KEYS);
+
+        try (var in = broker.httpUri("/metrics").toURL().openStream()) {
+            var late = "millrace_late_batches_total{topic=\"%s\"} ".formatted(topic);
+            var page = Utils.utf8(in.readAllBytes());
+            assertTrue(page.contains(late) && !page.contains(late + "0"));
+        }
     }
 
     @Test

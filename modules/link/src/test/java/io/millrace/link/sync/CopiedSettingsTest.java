@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigSource;
+import io.millrace.metadata.image.ClusterLevel;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -33,5 +34,13 @@ class CopiedSettingsTest {
         assertTrue(
                 copy("retention.ms", "long", ConfigSource.TOPIC).problem().startsWith("retention.ms cannot be copied"));
         assertEquals("", copy("segment.ms", "long", ConfigSource.TOPIC).problem());
+    }
+
+    @Test
+    void aSettingIsDroppedUntilTheClusterHasItsLevel() {
+        var settings = copy("partitioner", "crc32", ConfigSource.TOPIC);
+        assertEquals(Map.of(), settings.at(ClusterLevel.UNDO).followed());
+        assertEquals(
+                Map.of("partitioner", "crc32"), settings.at(ClusterLevel.SPLITS).followed());
     }
 }

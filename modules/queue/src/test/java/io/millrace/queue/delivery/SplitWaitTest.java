@@ -7,15 +7,19 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.model.Split;
+import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.request.ShardFixture;
 import io.millrace.request.TestRequests;
 import io.millrace.wire.DeliveryCountsField;
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Partition 2 is a child of partition 0. Each has one record; `a` reads the parent, and `b` the child.
 class SplitWaitTest extends DeliveryNodeTest {
 
+    private static final Uuid VIEW = new Uuid(5, 5);
     private static final Split OPEN = Split.open(0, 2, 4, 0);
     private static final List<String> OF_CHILD = List.of("2: 0-0 x1");
 
@@ -37,7 +42,8 @@ class SplitWaitTest extends DeliveryNodeTest {
         states.leaders = parent -> new DeliveryCountsHandler((_, _) -> fail("not for offsets"), requests, states)
                 .handle(
                         TestRequests.of(1, fixture.shard(0)),
-                        DeliveryCountsField.finishedRequest("app", "orders", parent.partition()))
+                        DeliveryCountsField.finishedRequest(
+                                "app", parent.topicId().equals(VIEW) ? "view" : "orders", parent.partition()))
                 .map(response -> DeliveryCountsField.isFinished(response, parent.topicId()));
     }
 
@@ -144,6 +150,23 @@ class SplitWaitTest extends DeliveryNodeTest {
         sealAt(2);
         append(1);
         assertEquals(OF_CHILD, fetchChild());
+    }
+
+    @Test
+    void aGroupOnAViewWaitsButNotForHiddenRecords() {
+        var filter = ((HeaderFilter.Result.Valid) HeaderFilter.parse("region = 'EU'")).filter();
+        fixture.applyRecords(new MetadataRecord.ViewCreated(new TopicView("view", VIEW, ShardFixture.ORDERS, filter)));
+        var shown = new LogRecord(
+                -1, fixture.clock.wallMs(), null, null, List.of(new LogRecord.Header("region", bytes("EU"))));
+        fixture.orders(2).append(new BatchBuilder().add(shown).build(), (short) 1, () -> {});
+        b = new ShareMember(fixture, requests, "b", 1, VIEW);
+        change(OPEN);
+        assertEquals(List.of(), fetchChild());
+
+        sealAt(1);
+        var acquired = new ArrayList<>(fetchChild());
+        acquired.addAll(fetchChild());
+        assertEquals(List.of("2: 1-1 x1"), acquired);
     }
 
     @Test
