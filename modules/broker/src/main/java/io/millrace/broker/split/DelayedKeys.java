@@ -9,7 +9,7 @@ import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.wire.DelayedRecordsField;
 
-/// Keeps the splits of a parent open until it has got the records with moved keys that wait for `delivery.delay.ms`.
+/// Keeps the splits of a parent open until it has got the moved keys that wait for `delivery.delay.ms`.
 /// The records of its children wait as long. Longer delays of single records hold nothing; see [LateDeliveries].
 /// Belongs to the partition's loop, for one leader epoch.
 final class DelayedKeys {

@@ -5,8 +5,8 @@
 ///   by the topic's `KeyLayout`. `KeySamples` and `ConflictGauges` report that.
 /// - **Clients.** After the `Announcement` of a growth, `TopicUsers` makes them refresh their metadata, in the way
 ///   that their `ClientLibrary` needs.
-/// - **Splits.** `GrowingTopics` runs a `SplitLeader` for each parent. `DelayedKeys` and `LateDeliveries` look after
-///   the records that reach a parent when they are due.
+/// - **Splits.** `GrowingTopics` runs a `SplitLeader` for each parent. `DelayedKeys` and `LateDeliveries` look
+///   after the records that reach a parent when they are due.
 @NullMarked
 package io.millrace.broker.split;
 
