@@ -146,7 +146,8 @@ final class CheckedProduce {
         if (user.library().refreshesOnDisconnect()) {
             if (growing.isKnownFor(topic.id(), REMINDER_DELAY_NS))
                 runtime.users(context.shard()).remind(context, topic);
-        } else if (growing.isKnownFor(topic.id(), REFUSAL_DELAY_NS)) {
+        } else if (user.library() != ClientLibrary.OLD_KAFKA_PYTHON
+                && growing.isKnownFor(topic.id(), REFUSAL_DELAY_NS)) {
             // KafkaJS would drop the records that it then has for a broker that has responded already
             boolean isSafe = user.library() != ClientLibrary.UNNAMED || layout.hasOneLeader(partition, count);
             needsRefresh |= isSafe && writer.takeRefusal();

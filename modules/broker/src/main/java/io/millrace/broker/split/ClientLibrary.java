@@ -10,6 +10,8 @@ enum ClientLibrary {
     /// librdkafka without a client id. kcat exits when its last connection is closed.
     KCAT(Partitioner.CRC32),
     SARAMA(Partitioner.FNV1A),
+    /// Before version 2.1, it repeats no request by default. So it is left to refresh its metadata by itself.
+    OLD_KAFKA_PYTHON(Partitioner.MURMUR2),
     OTHER(Partitioner.MURMUR2),
     /// Such as KafkaJS, which partitions its records anew when it retries.
     UNNAMED(Partitioner.MURMUR2);
@@ -26,11 +28,16 @@ enum ClientLibrary {
         if (software.equals("librdkafka") && client.clientId().equals("rdkafka")) return KCAT;
         if (software.contains("rdkafka") || software.startsWith("confluent-kafka")) return LIBRDKAFKA;
         if (software.equals("sarama") || client.clientId().equals("sarama")) return SARAMA;
-        return software.isEmpty() ? UNNAMED : OTHER;
+        if (!software.isEmpty()) return OTHER;
+        return client.clientId().startsWith("kafka-python") ? OLD_KAFKA_PYTHON : UNNAMED;
     }
 
     Partitioner partitioner() {
         return partitioner;
+    }
+
+    boolean survivesDisconnect() {
+        return this != KCAT && this != OLD_KAFKA_PYTHON;
     }
 
     /// Whether it certainly asks for metadata when a connection ends. The others have to get an error.

@@ -91,8 +91,8 @@ final class KeySample {
         return new Placement(count, scan.misplaced);
     }
 
-    /// Whether the producer had used more than `count` partitions before it made this batch. A node that was cut off
-    /// from the cluster can have given it the old number again.
+    /// Whether the producer had used more than `count` partitions before it made this batch. A node that was cut
+    /// off from the cluster can have given it the old number again.
     synchronized boolean hasGoneBack(RecordBatch batch, int count) {
         return highestPartition >= count && batch.baseTimestampMs() > highestSinceMs + REORDER_TOLERANCE_MS;
     }

@@ -28,8 +28,8 @@ public final class KeySamples {
     private final SequencedMap<Uuid, SequencedSet<KeySample>> byTopic = new LinkedHashMap<>();
     private int size;
 
-    /// A sample for a new connection. While its keys fit several partitioners, the earlier connections of its client
-    /// decide, then the topic, and then the default of the library.
+    /// A sample for a new connection. While its keys fit several partitioners, the earlier connections of its
+    /// client decide, then the topic, and then the default of the library.
     synchronized KeySample create(ClientIdentity client, KeyLayout layout, long nowNs) {
         var candidates = new LinkedHashSet<Partitioner>();
         if (layout.declared() != null) candidates.add(layout.declared());

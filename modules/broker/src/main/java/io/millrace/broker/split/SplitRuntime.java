@@ -15,10 +15,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.BrokerClients;
-import io.millrace.wire.MetadataIndexField;
 import io.millrace.wire.PrivateTag;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -83,24 +80,10 @@ public final class SplitRuntime {
         };
     }
 
-    /// Metadata, which waits for an [Announcement]. An idle producer may have sent nothing else on its connection.
+    /// See [MetadataGate].
     public ApiHandler<MetadataRequestData, MetadataResponseData> metadata(
             ApiHandler<MetadataRequestData, MetadataResponseData> handler) {
-        return (context, request) -> {
-            long index = MetadataIndexField.read(request);
-            if (index > 0 && ConnectionState.isNode(context.connection()))
-                return whenApplied(context.shard(), index).map(_ -> new MetadataResponseData());
-            var named = new LinkedHashSet<Uuid>();
-            if (request.topics() != null)
-                for (var topic : request.topics())
-                    sourceId(context, topic.topicId(), topic.name()).ifPresent(named::add);
-            // unlike producers, administrative clients allow no creation, and may not repeat their requests
-            boolean isUser = request.allowAutoTopicCreation() && TopicUsers.hasOwnConnection(context);
-            if (isUser) named.forEach(users(context.shard()).of(context)::onUsed);
-            return growing(context.shard())
-                    .whenAnnounced(id -> request.topics() == null || named.contains(id))
-                    .flatMap(_ -> handler.handle(context, request));
-        };
+        return new MetadataGate(this, handler);
     }
 
     /// Fetch. The leader of a classic group assigns only the partitions that it knows.
@@ -176,18 +159,11 @@ public final class SplitRuntime {
         return growing.of(shard);
     }
 
-    private Promise<List<Boolean>> whenApplied(Shard caller, long index) {
-        return Promise.allOf(
-                shards.all(),
-                shard -> shards.call(
-                        shard, caller, owner -> owner.whenImageAt(index).map(_ -> true), () -> false));
-    }
-
     private static long lateBatches(Topic topic) {
         return topic.splits().all().stream().mapToLong(Split::lateBatches).sum();
     }
 
-    private static Optional<Uuid> sourceId(RequestContext context, Uuid id, @Nullable String name) {
+    static Optional<Uuid> sourceId(RequestContext context, Uuid id, @Nullable String name) {
         var image = context.image();
         return (name == null || name.isEmpty()
                         ? Optional.of(id)

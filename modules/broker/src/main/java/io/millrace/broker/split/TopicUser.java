@@ -27,7 +27,7 @@ final class TopicUser {
     TopicUser(ClientIdentity client, long nowNs) {
         this.client = client;
         this.library = ClientLibrary.of(client);
-        this.mustStayOpen = library == ClientLibrary.KCAT;
+        this.mustStayOpen = !library.survivesDisconnect();
         this.throttledUntilNs = nowNs;
     }
 

@@ -124,16 +124,16 @@ public final class TopicProducer {
         return all;
     }
 
-    /// A node tells a new number of partitions only when all nodes have it. Otherwise the client's next request could
-    /// get the old number at another node. A split is sealed only after that.
+    /// A node tells a new number of partitions only when all nodes have it. Otherwise the client's next request
+    /// could get the old number at another node. A split is sealed only after that.
     private TopicKeys announcedKeys(Topic target) throws IOException, InterruptedException {
         return target.splits().all().stream().anyMatch(Split::isOpen)
                 ? TopicKeys.of(TopicMetadata.require(kafka, topic))
                 : TopicKeys.of(kafka.image(), target);
     }
 
-    /// An attempt before a recent growth has made other batches. Those that their partitions have give their messages
-    /// an outcome.
+    /// An attempt before a recent growth has made other batches. Those that their partitions have give their
+    /// messages an outcome.
     private void findEarlierAttempts(List<NewMessage> messages, Topic target, TopicKeys keys)
             throws InterruptedException {
         for (var growth : keys.splits().growths()) {

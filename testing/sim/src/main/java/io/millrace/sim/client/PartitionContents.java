@@ -33,6 +33,13 @@ public record PartitionContents(long startOffset, List<RecordBatch> batches, Nav
                 });
     }
 
+    /// What one fetch from `offset` has returned.
+    public static PartitionContents of(long offset, FetchResponseData.PartitionData fetched) {
+        var contents = new PartitionContents(offset, new ArrayList<>(), new TreeMap<>());
+        contents.add(fetched);
+        return contents;
+    }
+
     private Promise<Outcome<PartitionContents>> readRest(
             LongFunction<Promise<Outcome<FetchResponseData.PartitionData>>> fetch) {
         long position = endOffset();

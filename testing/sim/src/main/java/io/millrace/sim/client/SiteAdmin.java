@@ -123,9 +123,14 @@ public record SiteAdmin(SiteClient client) {
     }
 
     public Promise<Outcome<IncrementalAlterConfigsResponseData>> setConfig(String topic, String name, String value) {
+        return setConfig(ConfigResource.Type.TOPIC, topic, name, value);
+    }
+
+    public Promise<Outcome<IncrementalAlterConfigsResponseData>> setConfig(
+            ConfigResource.Type type, String resourceName, String name, String value) {
         var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic);
+                .setResourceType(type.id())
+                .setResourceName(resourceName);
         resource.configs()
                 .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
                         .setName(name)

@@ -61,7 +61,10 @@ public enum ClusterScenario {
 
     /// The disks of one node, of the voters or of all nodes go back to snapshots while clients run, with their Raft
     /// logs. One to four nodes, some with an object store or a link.
-    ROLLBACKS;
+    ROLLBACKS,
+
+    /// A topic grows in key order several times, while groups and an ordered queue read it.
+    SPLITS;
 
     /// The name on the command line.
     public String option() {

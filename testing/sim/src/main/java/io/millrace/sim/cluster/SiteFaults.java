@@ -1,6 +1,7 @@
 package io.millrace.sim.cluster;
 
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// Gives a [Site] the faults and the checks of a single simulated cluster. Wall clocks do not jump.
 public final class SiteFaults {
@@ -10,10 +11,10 @@ public final class SiteFaults {
     private final Nemesis nemesis;
 
     /// To be created before any node starts.
-    public SiteFaults(Site site, InvariantChecker.Listener listener, SplittableRandom random) {
+    public SiteFaults(Site site, InvariantChecker.@Nullable Listener listener, SplittableRandom random) {
         this.site = site;
         checker = new InvariantChecker(site.nodes());
-        checker.setListener(listener);
+        if (listener != null) checker.setListener(listener);
         site.simulation().setObserver(checker);
         nemesis = new Nemesis(site.simulation(), site.nodes(), checker, random, false, true);
     }

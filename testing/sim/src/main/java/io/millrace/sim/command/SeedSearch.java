@@ -7,6 +7,7 @@ import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.link.LinkSimulation;
 import io.millrace.sim.restore.RestoreSimulation;
 import io.millrace.sim.rollback.RollbackSimulation;
+import io.millrace.sim.split.SplitSimulation;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -94,6 +95,7 @@ public final class SeedSearch {
     static Simulation simulation(ClusterScenario scenario, long seed, @Nullable Consumer<String> trace) {
         return switch (scenario) {
             case LINKS -> new LinkSimulation(seed, trace);
+            case SPLITS -> new SplitSimulation(seed, trace);
             case ROLLBACKS -> new RollbackSimulation(seed, trace);
             case RESTORES -> new RestoreSimulation(seed, trace);
             default -> new ClusterSimulation(scenario, seed, trace);

@@ -45,9 +45,9 @@ final class KafkaClientConnection implements DialHandler {
     private final OutboundConnection connection;
     private final Queue<InFlightRequest> inFlight = new ArrayDeque<>();
     private final List<OutboundFrame> unsentFrames = new ArrayList<>();
+    private final Promise<Boolean> ended = new Promise<>();
     private int nextCorrelationId;
     private boolean isConnected;
-    private boolean isClosed;
 
     KafkaClientConnection(HostProcess process, InetSocketAddress node) {
         this.node = node;
@@ -60,7 +60,11 @@ final class KafkaClientConnection implements DialHandler {
     }
 
     boolean isClosed() {
-        return isClosed;
+        return ended.isDone();
+    }
+
+    Promise<Boolean> whenEnded() {
+        return ended;
     }
 
     void close() {
@@ -130,7 +134,7 @@ final class KafkaClientConnection implements DialHandler {
 
     @Override
     public void onEnded(EndReason end, String reason) {
-        isClosed = true;
+        ended.complete(true);
         for (var pending = inFlight.poll(); pending != null; pending = inFlight.poll()) {
             pending.deadline().cancel();
             pending.response().complete(Optional.empty());

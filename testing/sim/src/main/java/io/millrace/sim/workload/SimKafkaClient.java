@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ public final class SimKafkaClient {
     private final Map<InetSocketAddress, KafkaClientConnection> connections = new HashMap<>();
     private final ClientMetadata metadata;
     private @Nullable LateRequests delayedRequests;
+    private String software = "";
+    private Runnable onDisconnect = () -> {};
 
     /// @param host  a host without a process
     /// @param nodes the bootstrap servers
@@ -113,9 +116,26 @@ public final class SimKafkaClient {
         if (delayedRequests != null && delayedRequests.tryDelay(node, request, (short) version))
             return timeOutAfter(timeoutMs);
         var before = connections.get(node);
-        var connection = before == null || before.isClosed() ? new KafkaClientConnection(process, node) : before;
+        var connection = before == null || before.isClosed() ? connect(node) : before;
         connections.put(node, connection);
         return (Promise<Optional<T>>) (Promise<?>) connection.send(request, (short) version, timeoutMs);
+    }
+
+    /// From now on, connections begin with the name of a library, and report their end.
+    public void imitate(String library, Runnable listener) {
+        software = library;
+        onDisconnect = listener;
+    }
+
+    private KafkaClientConnection connect(InetSocketAddress node) {
+        var connection = new KafkaClientConnection(process, node);
+        connection.whenEnded().thenAccept(_ -> onDisconnect.run());
+        if (!software.isEmpty())
+            connection.send(
+                    new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"),
+                    (short) 3,
+                    10_000);
+        return connection;
     }
 
     /// Closes all connections, as the system does when a process ends. Must be called on the client's event loop.

@@ -33,6 +33,7 @@ class MutationTargetsTest {
                         RestoreMutationTest.mutations(),
                         ShareGroupMutationTest.mutations(),
                         SicknessMutationTest.mutations(),
+                        SplitScenarioTest.mutations(),
                         StreamsGroupScenarioTest.mutations(),
                         TieringMutationTest.mutations())
                 .flatMap(List::stream);

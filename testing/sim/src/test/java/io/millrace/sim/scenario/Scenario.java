@@ -9,6 +9,7 @@ import io.millrace.sim.cluster.ClusterSimulation;
 import io.millrace.sim.link.LinkSimulation;
 import io.millrace.sim.restore.RestoreSimulation;
 import io.millrace.sim.rollback.RollbackSimulation;
+import io.millrace.sim.split.SplitSimulation;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,12 @@ enum Scenario {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
             new ClusterSimulation(ClusterScenario.SICKNESS, seed, trace).run();
+        }
+    },
+    SPLITS {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new SplitSimulation(seed, trace).run();
         }
     },
     ROLLBACKS {

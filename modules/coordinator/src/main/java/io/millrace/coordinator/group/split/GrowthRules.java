@@ -44,7 +44,7 @@ public final class GrowthRules {
                 .toList();
         for (var topic : update.withSplits(read))
             for (var growth : topic.splits().growths())
-                if (growth.from() >= oldCounts.getOrDefault(topic.name(), 0))
+                if (growth.from() >= oldCounts.getOrDefault(topic.name(), 0) || isBefore(update, topic, growth))
                     startAtFirstRecords(update, topic, growth);
         if (!Collections.disjoint(read, subscriptions)) beginWait(update, true);
         return update.decision();
