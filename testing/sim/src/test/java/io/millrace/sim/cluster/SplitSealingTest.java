@@ -1,0 +1,185 @@
+package io.millrace.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.model.Split;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.RequestRouter;
+import io.millrace.sim.client.SiteClient;
+import io.millrace.wire.Partitioner;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/// The producers' side of a growth from one partition to two.
+class SplitSealingTest {
+
+    private static final String MOVED = key(1, 0) + "=v";
+    private static final String MOVED_BY_CRC = key(0, 1) + "=v";
+    private static final String STAYING = key(0, 0) + "=v";
+
+    private final TestSites sites = new TestSites(1);
+
+    /// A key that these hashes put into these of two partitions.
+    private static String key(int byMurmur, int byCrc) {
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> Partitioner.MURMUR2.partitionOf(StandardCharsets.UTF_8.encode(key), 2) == byMurmur
+                        && Partitioner.CRC32.partitionOf(StandardCharsets.UTF_8.encode(key), 2) == byCrc)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private TestSite grown(int nodes, String... settings) {
+        var site = sites.start(nodes);
+        site.createTopic("t", 1, settings);
+        site.write("t", 0, MOVED);
+        site.growInOrder("t", 2);
+        return site;
+    }
+
+    private static Split split(TestSite site) {
+        return site.splits("t").getFirst();
+    }
+
+    private Split sealed(TestSite site) {
+        return sites.until(() -> split(site), split -> !split.isOpen());
+    }
+
+    private static SiteClient client(TestSite site, String library) {
+        var client = new SiteClient(site.site, 5_000);
+        client.kafka.imitate(library, () -> {});
+        return client;
+    }
+
+    private Errors sendOnce(SiteClient client, long timestampMs, String record) {
+        return sites.await(client.produce(
+                        "t", 0, client.batchAt(timestampMs, record).build(), null, false))
+                .error();
+    }
+
+    @Test
+    void aLateBatchOpensItsSplitBeforeItIsAcknowledged() {
+        var site = grown(1);
+        assertEquals(1, sealed(site).offset());
+        site.write("t", 0, STAYING);
+        assertFalse(split(site).isOpen());
+
+        site.write("t", 0, MOVED);
+
+        assertTrue(split(site).isOpen());
+        assertEquals(3, sealed(site).offset());
+        assertEquals(1, split(site).lateBatches());
+    }
+
+    @Test
+    void eachClientIsJudgedByItsOwnHash() {
+        var site = grown(1);
+        sealed(site);
+        var client = client(site, "confluent-kafka-python");
+
+        assertEquals(Errors.NONE, sendOnce(client, 1, MOVED));
+        assertEquals(0, split(site).lateBatches());
+        assertEquals(Errors.NONE, sendOnce(client, 2, MOVED_BY_CRC));
+        assertEquals(1, split(site).lateBatches());
+    }
+
+    @Test
+    void noBatchOvertakesTheRetryOfARefusedBatch() {
+        var site = grown(1);
+        sites.runFor(500);
+        var client = client(site, "kgo");
+
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, sendOnce(client, 1, MOVED));
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, sendOnce(client, 2, STAYING));
+        assertEquals(Errors.NONE, sendOnce(client, 1, MOVED));
+        assertEquals(Errors.NONE, sendOnce(client, 2, STAYING));
+    }
+
+    @Test
+    void movedKeysHoldASplitOpenOnlyUntilItsTimeout() {
+        var site = grown(1, "split.timeout.ms=8000");
+        var split = sites.until(
+                () -> {
+                    site.write("t", 0, MOVED);
+                    return split(site);
+                },
+                current -> !current.isOpen());
+
+        assertTrue(split.isFinal());
+        assertEquals(0, split.lateBatches());
+    }
+
+    @Test
+    void anEnforcedPartitionerAcceptsMovedKeysUntilTheSplitIsFinal() {
+        var site = grown(1, "partitioner.enforce=true", "split.timeout.ms=5000");
+        assertEquals(Errors.INVALID_RECORD, site.tryWrite("t", 1, MOVED, STAYING));
+        assertEquals(Errors.NONE, site.tryWrite("t", 0, MOVED));
+        sites.until("the split is final", () -> split(site).isFinal());
+
+        assertEquals(Errors.INVALID_RECORD, site.tryWrite("t", 0, MOVED));
+        site.write("t", 1, MOVED, "without a key");
+        assertEquals(List.of(MOVED, "without a key"), site.read("t", 1));
+    }
+
+    @Test
+    void aProducerThatGoesBackToTheParentIsReported() {
+        var site = grown(1);
+        site.write("t", 1, MOVED);
+        sites.runFor(500);
+        site.write("t", 0, MOVED);
+
+        assertEquals(1, split(site).lateBatches());
+    }
+
+    @Test
+    void aNewLeaderWaitsForTheBatchesOfAFailedLeader() {
+        var site = grown(3);
+        assertEquals(site.partition("t", 0).leader(), site.partition("t", 1).leader());
+        site.kill(site.partition("t", 0).leader());
+        sites.runFor(30_000);
+
+        assertTrue(split(site).isOpen());
+        assertEquals(1, sealed(site).offset());
+    }
+
+    @Test
+    void aNodeThatMayHaveMissedAGrowthTellsProducersNothing() {
+        var site = grown(3);
+        site.createTopic("plain", 1);
+        for (int other : List.of(1, 2)) {
+            site.site.simulation().network().cut(3, other);
+            site.site.simulation().network().cut(other, 3);
+        }
+        sites.runFor(5_000);
+
+        assertFalse(askThirdNode(site, "t").isOk());
+        assertTrue(askThirdNode(site, "plain").isOk());
+    }
+
+    private Outcome<MetadataResponseData> askThirdNode(TestSite site, String topic) {
+        var request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(topic)));
+        return sites.await(client(site, "")
+                .router
+                .send(new RequestRouter.Broker(3), request, 12, MetadataResponseData::errorCode, false));
+    }
+
+    @Test
+    void onlyAMultipleOfATopicWithoutCompactionKeepsTheOrder() {
+        var site = grown(1);
+        assertEquals(
+                Errors.INVALID_PARTITIONS,
+                sites.await(site.admin.setPartitionCount("t", 5)).error());
+        sites.ok(site.admin.setConfig("t", "cleanup.policy", "compact"));
+        assertEquals(
+                Errors.POLICY_VIOLATION,
+                sites.await(site.admin.setPartitionCount("t", 4)).error());
+    }
+}
