@@ -9,6 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.cli.CliRun;
 import io.millrace.wire.Partitioner;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -351,5 +354,21 @@ class KeepOrderScenario {
                 Set.of("2", "3"),
                 Set.copyOf(
                         send(200, "GET", "topics/@/messages?offset=" + next, "").findValuesAsText("partition")));
+    }
+
+    @Test
+    void aStreamGetsTheNewPartitions() throws Exception {
+        var request = HttpRequest.newBuilder(broker.httpUri("/api/v1/topics/" + topic + "/messages"))
+                .header("Accept", "text/event-stream")
+                .build();
+        try (var http = HttpClient.newHttpClient();
+                var lines =
+                        http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+            assertSays(0, GROW);
+            write(api, 1);
+
+            // the limit ends a stream that has only comments left
+            assertTrue(lines.limit(4 * KEYS).anyMatch(line -> line.contains("\"partition\":3")));
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.json.FieldFilter;
+import io.millrace.model.Split;
 import io.millrace.model.Splits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,13 +151,18 @@ final class ConsumeLoop {
         for (var partition : assigned) {
             boolean waits = splits.get().before(partition.partition()).stream().anyMatch(split -> {
                 var parent = new TopicPartition(partition.topic(), split.parent());
-                if (!assigned.contains(parent)) return false;
-                long position = positionIfKnown(parent).orElse(0);
-                return !split.isPassedAt(position) && position < endOffsets.getOrDefault(parent, Long.MAX_VALUE);
+                return assigned.contains(parent) && !hasPassed(parent, split);
             });
             if (waits && waiting.add(partition)) consumer.pause(List.of(partition));
             if (!waits && waiting.remove(partition)) consumer.resume(List.of(partition));
         }
+    }
+
+    private boolean hasPassed(TopicPartition parent, Split split) {
+        long position = positionIfKnown(parent).orElse(0);
+        if (split.isPassedAt(position) || position >= endOffsets.getOrDefault(parent, Long.MAX_VALUE)) return true;
+        // a log that has lost records may end before its split
+        return split.isFinal() && consumer.currentLag(parent).orElse(1) == 0;
     }
 
     /// Reads as a member of a group, from the committed offsets.

@@ -32,6 +32,8 @@ public final class PartitionSource implements MessageSource {
     /// The positions in the partitions that the reader has not begun.
     private final Map<Integer, Long> waiting;
 
+    private boolean addsChildren;
+
     /// @param positions the first offset to read, by partition
     public PartitionSource(KafkaSession kafka, String topic, Map<Integer, Long> positions, NewRecords newRecords) {
         this.kafka = kafka;
@@ -42,13 +44,18 @@ public final class PartitionSource implements MessageSource {
         this.waiting = new TreeMap<>(positions);
     }
 
+    /// Reads the partitions that growths in key order add, too.
+    public void addChildren() {
+        addsChildren = true;
+    }
+
     @Override
     public List<StoredMessage> poll(int max, Duration timeout) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         long deadlineNs = startNs + timeout.toNanos();
         long electionEndNs = startNs + MAX_ELECTION.toNanos();
         while (true) {
-            beginPartitions();
+            beginPartitions(Map.of());
             var messages = reader.read(kafka, max);
             if (kafka.image()
                     .readableTopic(topic)
@@ -59,8 +66,9 @@ public final class PartitionSource implements MessageSource {
                         Optional.of("it was deleted and created again, so its offsets have another meaning"),
                         "topic " + topic);
             if (!messages.isEmpty()) return messages;
-            if (beginPartitions()) continue;
+
             boolean isComplete = reader.missing() == Errors.NONE;
+            if (beginPartitions(isComplete ? reader.endOffsets() : Map.of())) continue;
             long nowNs = System.nanoTime();
             if (isComplete) electionEndNs = nowNs + MAX_ELECTION.toNanos();
             long leftNs = deadlineNs - nowNs;
@@ -75,15 +83,22 @@ public final class PartitionSource implements MessageSource {
     }
 
     /// Hands the reader the partitions that need not wait any more, and returns whether there are any.
-    private boolean beginPartitions() {
-        if (waiting.isEmpty()) return false;
+    ///
+    /// @param ends the high watermarks that are known. A log that has lost records may end before its final split
+    private boolean beginPartitions(Map<Integer, Long> ends) {
         var splits = kafka.image().readableTopic(topic).map(Topic::splits).orElse(Splits.NONE);
         var positions = nextOffsets();
+        if (addsChildren)
+            for (var growth : splits.growths())
+                for (int child = growth.from(); child < growth.to(); child++)
+                    if (positions.putIfAbsent(child, 0L) == null) waiting.put(child, 0L);
         var ready = new TreeMap<>(waiting);
         ready.keySet()
                 .removeIf(partition -> splits.before(partition).stream().anyMatch(split -> {
                     var position = positions.get(split.parent());
-                    return position != null && !split.isPassedAt(position);
+                    return position != null
+                            && !split.isPassedAt(position)
+                            && !(split.isFinal() && position.equals(ends.get(split.parent())));
                 }));
         ready.forEach(reader::seek);
         return waiting.keySet().removeAll(ready.keySet());

@@ -83,6 +83,8 @@ public final class ReadRoute implements Route {
         var source = new PartitionSource(request.kafka(), topic.name(), offsets, newRecords);
         if (isStream) {
             EventStream.requireFewPartitions(offsets.size());
+            if (request.option("partition").isEmpty()
+                    && !request.option("offset").orElse("").contains(":")) source.addChildren();
             return RestResponse.stream(EventStream.CONTENT_TYPE, new EventStream(topic.name(), source));
         }
         var messages = source.poll(max, Duration.ofMillis(timeoutMs));
