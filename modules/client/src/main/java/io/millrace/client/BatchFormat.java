@@ -93,7 +93,8 @@ record BatchFormat<Q extends ApiMessage, I>(
         return objects != null
                 && objects.size() == 1
                 && (request.unknownTaggedFields().isEmpty()
-                        || PrivateTag.SPLITS.isIn(request)
+                        || (PrivateTag.SPLITS.isIn(request)
+                                && request.unknownTaggedFields().size() == 1)
                         || (request instanceof DescribeShareGroupOffsetsRequestData offsets
                                 && DeliveryCountsField.isRequested(offsets)));
     }

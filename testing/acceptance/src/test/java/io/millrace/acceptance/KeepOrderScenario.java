@@ -117,8 +117,35 @@ class KeepOrderScenario {
                 201,
                 "POST",
                 "topics/@/messages",
+                forEachKey(
+                        "{'key': 'KEY', 'value': 1, 'headers': {'deliver-cancel': '', 'deliver-cancel-scope': 'topic'}}"));
+        assertEquals(0, api.get("topics/" + topic + "/delayed").path("messages").asInt(-1));
+    }
+
+    @Test
+    void httpCancelsWhatLibrdkafkaHasDelayed() {
+        assertSays(0, "topic alter @ --config delivery.delay=on --config delivery.delay.ms=3600000");
+        writeAs("shop", key -> Partitioner.CRC32.partitionOf(key, 2), "all");
+        assertEquals(
+                KEYS, api.get("topics/" + topic + "/delayed").path("messages").asInt());
+
+        send(
+                201,
+                "POST",
+                "topics/@/messages",
                 forEachKey("{'key': 'KEY', 'value': 1, 'headers': {'deliver-cancel': ''}}"));
         assertEquals(0, api.get("topics/" + topic + "/delayed").path("messages").asInt(-1));
+    }
+
+    @Test
+    void theCommandWaitsForTheChildrenOfItsGroup() {
+        write(api, 1);
+        assertSays(0, GROW);
+        awaitSplits("sealed");
+        write(api, 2);
+
+        assertEquals(
+                2 * KEYS, run("consume @ --group @", "").exits(0).out().lines().count());
     }
 
     @Test

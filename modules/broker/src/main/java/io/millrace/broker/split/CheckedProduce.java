@@ -8,6 +8,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Split;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.Cancellations;
 import io.millrace.model.record.RecordBatch;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -120,7 +122,6 @@ final class CheckedProduce {
                 new PartitionId(layout.topic().id(), data.index()),
                 new Moved(count, isRecent && writer.sample().hasGoneBack(batch, count)));
         if (layout.accepts(count, data.index())) askToRefresh(writer, layout, data.index(), count);
-        else if (placement.misplaced() == null) runtime.countLate(layout.topic(), 1);
     }
 
     /// Null if the batch is invalid, or if its keys may be in any partition.
@@ -227,10 +228,7 @@ final class CheckedProduce {
         var id = new PartitionId(topic.id(), result.index());
         // if the topic has grown since the check, any key may have moved
         var keys = moved.getOrDefault(id, new Moved(topic.partitions().size(), false));
-        if (context.image()
-                .topic(topic.id())
-                .flatMap(now -> now.splits().find(id.index(), keys.count()))
-                .isEmpty()) return Promise.completed(true);
+        if (split(id, keys).isEmpty()) return Promise.completed(true);
         long offset = result.errorCode() == Errors.NONE.code() ? result.baseOffset() : -1;
         var batch = new SplitLeader.MovedKeys(
                 user.client(), keys.count(), offset, user.pauseNs(nowNs), keys.isOutOfOrder());
@@ -238,8 +236,17 @@ final class CheckedProduce {
             if (!isCovered)
                 RefusedAfterAppendField.write(
                         refuse(result, Errors.NOT_LEADER_OR_FOLLOWER, "the leader has changed"), context.version());
+            if (split(id, keys)
+                    .filter(split -> split.isFinal() && split.isPassedAt(offset))
+                    .isPresent()) runtime.countLate(topic, 1);
             return isCovered;
         });
+    }
+
+    private Optional<Split> split(PartitionId parent, Moved keys) {
+        return context.image()
+                .topic(parent.topicId())
+                .flatMap(topic -> topic.splits().find(parent.index(), keys.count()));
     }
 
     private PartitionProduceResponse refuse(PartitionProduceResponse result, Errors code, String reason) {

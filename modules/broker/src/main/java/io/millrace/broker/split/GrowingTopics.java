@@ -53,8 +53,7 @@ final class GrowingTopics {
             boolean hasGrown =
                     topic.partitions().size() > change.before().partitions().size();
             if (topic.splits().isGrowing() && (hasGrown || !growing.containsKey(topic.id()))) onGrown(topic);
-            else if (hasGrown && KeyLayout.of(shard.image(), topic).isEnforced())
-                runtime.users(shard).announce(topic);
+
             if (delta.nodesChanged())
                 for (int index : change.partitions()) {
                     var id = new PartitionId(topic.id(), index);

@@ -29,8 +29,10 @@ final class KeySample {
     private static final int MAX_BYTES = 8 << 20;
     private static final int MAX_COMPRESSION_RATIO = 32;
 
-    /// The partitioner is unknown if none explains this many of the last keys.
+    /// The partitioner is unknown if none explains this many of the last keys, or this share of all keys.
     private static final int MIN_RUN = 32;
+
+    private static final double MIN_EXPLAINED_SHARE = 0.9;
 
     /// Multiple threads of a producer do not notice a growth at the same moment.
     private static final long REORDER_TOLERANCE_MS = 200;
@@ -51,6 +53,9 @@ final class KeySample {
     /// How many of the last keys each candidate explains.
     private final long[] runs;
 
+    /// How many of all keys each candidate explains.
+    private final long[] explained;
+
     private long keys;
     private long sampledNs;
     private @Nullable Long movedKeyNs;
@@ -64,6 +69,7 @@ final class KeySample {
         this.client = client;
         this.candidates = candidates;
         this.runs = new long[candidates.size()];
+        this.explained = new long[candidates.size()];
         this.sampledNs = nowNs;
     }
 
@@ -105,7 +111,7 @@ final class KeySample {
     synchronized List<Partitioner> partitioners() {
         int likeliest = likeliest();
         return IntStream.range(0, runs.length)
-                .filter(i -> likeliest >= 0 && runs[i] == runs[likeliest])
+                .filter(i -> likeliest >= 0 && runs[i] == runs[likeliest] && explained[i] >= explained[likeliest])
                 .mapToObj(candidates::get)
                 .toList();
     }
@@ -133,7 +139,9 @@ final class KeySample {
     private int likeliest() {
         int best = 0;
         for (int i = 1; i < runs.length; i++) if (runs[i] > runs[best]) best = i;
-        return runs[best] >= Math.min(keys, MIN_RUN) ? best : -1;
+        if (runs[best] >= Math.min(keys, MIN_RUN)) return best;
+        for (int i = 0; i < runs.length; i++) if (explained[i] >= keys * MIN_EXPLAINED_SHARE) return i;
+        return -1;
     }
 
     private final class Scan implements RecordScanner.KeyVisitor {
@@ -155,6 +163,7 @@ final class KeySample {
                 long hash = candidates.get(i).hash(key);
                 int count = layout.countFor(hash, partition);
                 runs[i] = count == KeyLayout.MISPLACED ? 0 : runs[i] + 1;
+                if (count != KeyLayout.MISPLACED) explained[i]++;
                 if (count != KeyLayout.MISPLACED) lowestCounts[i] = Math.min(lowestCounts[i], count);
                 if (layout.isEnforced()
                         && candidates.get(i) == layout.declared()

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The topics that a connection has used. Belongs to the connection's loop.
 final class TopicUser {
 
-    /// A connection with more topics counts as a user of all, and the keys of the further topics are not sampled.
+    /// A connection with more topics counts as a user of all, and a further topic is sampled in place of an idle
+    /// topic.
     private static final int MAX_TOPICS = 64;
 
     private final ClientIdentity client;
@@ -77,8 +78,11 @@ final class TopicUser {
         onUsed(topic.id());
         var layout = KeyLayout.of(image, topic);
         if (writers.size() == MAX_TOPICS) {
-            if (!layout.checksEveryKey()) return null;
-            writers.pollFirstEntry();
+            var next = writers.pollFirstEntry();
+            if (!layout.checksEveryKey() && !next.getValue().isIdle(nowNs)) {
+                writers.putLast(next.getKey(), next.getValue());
+                return null;
+            }
         }
         writer = new TopicWriter(samples.create(client, layout, nowNs), layout, image.index());
         writers.put(topic.id(), writer);

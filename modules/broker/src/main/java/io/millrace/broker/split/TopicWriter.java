@@ -11,6 +11,8 @@ final class TopicWriter {
     private static final int FIRST_BATCHES = 16;
     private static final long INTERVAL_NS = Duration.ofSeconds(5).toNanos();
 
+    private static final long IDLE_NS = Duration.ofMinutes(1).toNanos();
+
     private final KeySample sample;
     private KeyLayout layout;
     private long imageIndex;
@@ -42,6 +44,10 @@ final class TopicWriter {
         sampledBatches = Math.min(FIRST_BATCHES, sampledBatches + 1);
         sampledNs = nowNs;
         return true;
+    }
+
+    boolean isIdle(long nowNs) {
+        return nowNs - sampledNs > IDLE_NS;
     }
 
     /// True once for each growth.

@@ -40,6 +40,9 @@ final class ConsumeLoop {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(250);
     private static final long CHECK_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
 
+    /// Children that the group has not assigned to this member by then are taken to be with other members.
+    private static final long CHILDREN_TIMEOUT_NS = Duration.ofSeconds(10).toNanos();
+
     /// For how long a corrupt record is fetched again, and how often.
     static final Duration REFETCH_TIME = Duration.ofSeconds(5);
 
@@ -193,7 +196,9 @@ final class ConsumeLoop {
                 if (bounded && shouldContinue()) {
                     fetchEndOffsets();
                     pauseAtEnd();
-                    if (areAllAtEnd(consumer.assignment())) break;
+                    if (!areAllAtEnd(consumer.assignment())) membership.busyNs = System.nanoTime();
+                    else if (!lacksChildren() || System.nanoTime() - membership.busyNs > CHILDREN_TIMEOUT_NS) break;
+                    else commit();
                 }
                 if (System.nanoTime() - lastCheckNs > CHECK_INTERVAL_NS) commit();
             }
@@ -201,6 +206,13 @@ final class ConsumeLoop {
             // Also if the output cannot be written any more: commits what was printed, not the rest.
             stopRequest.commit(this::commit);
         }
+    }
+
+    /// The group gets the children of a partition only after a commit.
+    private boolean lacksChildren() {
+        return !hasNoPartitions()
+                && splits.get().growths().stream()
+                        .anyMatch(growth -> growth.to() > consumer.assignment().size());
     }
 
     /// Updates the offsets that may be committed: all records before them are printed and flushed. They are
@@ -316,9 +328,13 @@ final class ConsumeLoop {
 
         private boolean hasJoined;
 
+        /// When it last had something to read.
+        private long busyNs;
+
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
             hasJoined = true;
+            busyNs = System.nanoTime();
         }
 
         @Override

@@ -1,9 +1,9 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.TopicKeys;
 import io.millrace.model.Splits;
 import io.millrace.wire.Partitioner;
-import io.millrace.wire.SplitsField;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param formerId   its id in the cluster that a link has copied it from; else the same as `id`
 /// @param partitions 0 if it does not exist
-/// @param keys       where its keys belong
+/// @param writers    where its keys belong
 /// @param obstacle   why dead letters that name it may be forged; null if forging them gains nothing
 /// @param addressees the share groups that can get dead letters back alone; null if the cluster takes no redriven
 ///                   batches, as before its upgrade
@@ -23,12 +23,17 @@ record RedriveSource(
         Uuid id,
         Uuid formerId,
         int partitions,
-        SplitsField keys,
+        KeyWriters writers,
         @Nullable String obstacle,
         @Nullable Set<String> addressees) {
 
-    static final RedriveSource MISSING =
-            new RedriveSource(Uuid.ZERO_UUID, Uuid.ZERO_UUID, 0, new SplitsField(null, Splits.NONE), null, null);
+    static final RedriveSource MISSING = new RedriveSource(
+            Uuid.ZERO_UUID,
+            Uuid.ZERO_UUID,
+            0,
+            new KeyWriters(new TopicKeys(0, null, Splits.NONE), List.of(), false),
+            null,
+            null);
 
     boolean exists() {
         return partitions > 0;

@@ -5,10 +5,11 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.topic.KeyWriters;
+import io.millrace.client.topic.TopicKeys;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RedriveCheckField;
-import io.millrace.wire.SplitsField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -57,11 +58,12 @@ final class RedriveSources {
         var response = kafka.send(Call.of(request).withVersion(RedriveCheckField.VERSION), TIMEOUT);
         var topic = response.topics().iterator().next();
         if (topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) return Optional.empty();
+        boolean hasSplits = !TopicKeys.of(topic).splits().isEmpty();
         return Optional.of(new RedriveSource(
                 topic.topicId(),
                 RedriveCheckField.formerId(response).orElse(topic.topicId()),
                 topic.partitions().size(),
-                SplitsField.read(topic).orElse(RedriveSource.MISSING.keys()),
+                KeyWriters.of(kafka, topic, _ -> hasSplits),
                 RedriveCheckField.obstacle(response).orElse(null),
                 RedriveCheckField.addressees(response).orElse(null)));
     }

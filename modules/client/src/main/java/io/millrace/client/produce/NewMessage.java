@@ -23,9 +23,10 @@ public record NewMessage(
         @Nullable Integer partition,
         @Nullable Long timestamp) {
 
-    /// Lets the cancellations among the messages of a request apply in all partitions, since other clients hash
-    /// keys differently, and the topic may have grown. Not if the sender chooses a partition or a scope itself.
-    public static List<NewMessage> cancellingEverywhere(List<NewMessage> messages) {
+    /// Lets the cancellations among the messages of a request apply wherever the usual clients put their keys. Not
+    /// if
+    /// the sender chooses a partition or a scope itself.
+    public static List<NewMessage> cancellingByKey(List<NewMessage> messages) {
         if (messages.stream().anyMatch(message -> message.partition() != null)) return messages;
         return messages.stream().map(NewMessage::withScope).toList();
     }
@@ -33,7 +34,7 @@ public record NewMessage(
     private NewMessage withScope() {
         if (!hasHeader(DueTime.CANCEL) || hasHeader(DueTime.CANCEL_SCOPE)) return this;
         var all = new ArrayList<>(headers);
-        all.add(new RecordHeader(DueTime.CANCEL_SCOPE, DueTime.WHOLE_TOPIC.getBytes(StandardCharsets.UTF_8)));
+        all.add(new RecordHeader(DueTime.CANCEL_SCOPE, DueTime.BY_KEY.getBytes(StandardCharsets.UTF_8)));
         return new NewMessage(key, value, all, partition, timestamp);
     }
 

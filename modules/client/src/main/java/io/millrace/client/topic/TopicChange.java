@@ -42,7 +42,7 @@ public final class TopicChange {
         if (growth.keepsOrder() || !DelayedRecordQueries.of(kafka).hasDelays(wanted.name())) return plan;
         var warnings = new ArrayList<>(plan.warnings());
         warnings.add(
-                "delayed records stay in their partitions, so a Kafka client that cancels them needs the header deliver-cancel-scope=topic");
+                "delayed records stay in their partitions, so a client that cancels them needs the header deliver-cancel-scope=topic");
         return new Plan(plan.steps(), warnings);
     }
 

@@ -21,7 +21,8 @@ final class DeadLetterFixture {
     private final Map<Integer, RedriveProgress> progress = new HashMap<>();
 
     static RedriveSource source(int partitions) {
-        return new RedriveSource(new Uuid(1, 1), new Uuid(1, 1), partitions, RedriveSource.MISSING.keys(), null, null);
+        return new RedriveSource(
+                new Uuid(1, 1), new Uuid(1, 1), partitions, RedriveSource.MISSING.writers(), null, null);
     }
 
     static ByteBuffer bytes(String text) {

@@ -18,7 +18,7 @@ class NewMessageTest {
     }
 
     private static List<String> lastHeaders(NewMessage... messages) {
-        return NewMessage.cancellingEverywhere(List.of(messages)).stream()
+        return NewMessage.cancellingByKey(List.of(messages)).stream()
                 .map(message -> message.headers().getLast().key())
                 .toList();
     }

@@ -160,6 +160,7 @@ final class ConfigChanges {
                         if (error.isEmpty() && resource.kind() == Kind.TOPIC)
                             error = MirrorSettings.checkChange(
                                             image, resource.name(), changedNames(image.config(resource), all))
+                                    .or(() -> SplitRules.validateSettings(image, resource.name(), all))
                                     .or(() -> ReplicationFactorChange.admit(image, resource.name(), all, budget));
                         if (error.isEmpty()) addChanges(resource, image.config(resource), all, records);
                     }

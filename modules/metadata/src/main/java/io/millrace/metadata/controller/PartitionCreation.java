@@ -47,7 +47,11 @@ final class PartitionCreation {
             var refusal = topic == null
                     ? Optional.<ConfigError>empty()
                     : refuseMirror(image, topic)
-                            .or(() -> isSplit ? splits.validate(image, topic, requested.count()) : Optional.empty());
+                            .or(() -> isSplit
+                                    ? splits.validate(image, topic, requested.count())
+                                    : SplitRules.validatePlain(image, topic)
+                                            .filter(_ -> requested.count()
+                                                    > topic.partitions().size()));
             var result = refusal.map(error -> new GrownTopic(requested.topic(), error.code(), error.message()))
                     .orElseGet(() -> create(image, requested, placement, budget, records));
             if (topic != null && isSplit && result.code() == Errors.NONE)

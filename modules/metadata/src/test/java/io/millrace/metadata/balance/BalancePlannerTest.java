@@ -3,6 +3,7 @@ package io.millrace.metadata.balance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Split;
 import io.millrace.model.balance.MoveReason;
 import java.util.List;
 import java.util.Set;
@@ -336,5 +337,18 @@ final class BalancePlannerTest {
         assertTrue(layout.plan(100).size() >= 10);
         layout.fence(3);
         assertEquals(List.of(), layout.plan(100));
+    }
+
+    @Test
+    void childrenStayWithTheirParentUntilTheSplitIsFinal() {
+        var layout = TestLayout.withNodes(1, 2);
+        var nodes = List.of(1, 2);
+        layout.addTopic("orders", nodes, nodes, nodes, nodes, nodes, nodes);
+        var split = Split.open(0, 1, 6, 0).with(Split.State.SEALED, 0);
+        layout.setSplit("orders", split);
+        assertEquals(List.of(), layout.plan(1));
+
+        layout.setSplit("orders", split.with(Split.State.FINAL, 0));
+        assertEquals(MoveReason.UNEVEN_LEADERS, layout.plan(1).getFirst().reason());
     }
 }

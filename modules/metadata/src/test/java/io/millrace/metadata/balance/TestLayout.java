@@ -13,6 +13,7 @@ import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.NodeRoles;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.balance.Move;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -196,5 +197,9 @@ final class TestLayout {
 
     static Uuid id(String topic) {
         return new Uuid(7, topic.hashCode());
+    }
+
+    void setSplit(String topic, Split split) {
+        apply(new MetadataRecord.SplitChanged(id(topic), split));
     }
 }

@@ -23,10 +23,11 @@ public sealed interface DueTime {
     /// delivered, and neither is the record itself. The value of the header has no meaning.
     String CANCEL = "deliver-cancel";
 
-    /// The header that says where a cancellation applies: [#WHOLE_TOPIC] or [#OWN_PARTITION].
+    /// The header that says where a cancellation applies: [#WHOLE_TOPIC], [#BY_KEY] or [#OWN_PARTITION].
     String CANCEL_SCOPE = "deliver-cancel-scope";
 
     String WHOLE_TOPIC = "topic";
+    String BY_KEY = "key";
     String OWN_PARTITION = "partition";
 
     /// A record may wait for so long.
@@ -54,8 +55,8 @@ public sealed interface DueTime {
         for (var header : record.headers()) {
             switch (header.key()) {
                 case CANCEL -> {
-                    if (!List.of("", WHOLE_TOPIC, OWN_PARTITION).contains(cancelScope(record)))
-                        return new Invalid("the header %s is '%s', not topic or partition"
+                    if (!List.of("", WHOLE_TOPIC, BY_KEY, OWN_PARTITION).contains(cancelScope(record)))
+                        return new Invalid("the header %s is '%s', not topic, key or partition"
                                 .formatted(CANCEL_SCOPE, cancelScope(record)));
                     return record.key() == null
                             ? new Invalid("a record with the header " + CANCEL + " needs a key")

@@ -51,6 +51,7 @@ record CancellationScope(Topic topic, int partition, boolean isByKey) {
             case DueTime.WHOLE_TOPIC ->
                 IntStream.range(0, topic.partitions().size()).boxed().toList();
             case DueTime.OWN_PARTITION -> List.of();
+            case DueTime.BY_KEY -> partitionsOf(Objects.requireNonNull(cancellation.key()));
             default -> isByKey ? partitionsOf(Objects.requireNonNull(cancellation.key())) : List.of();
         };
     }

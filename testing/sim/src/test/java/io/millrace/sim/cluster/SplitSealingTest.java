@@ -177,9 +177,33 @@ class SplitSealingTest {
         assertEquals(
                 Errors.INVALID_PARTITIONS,
                 sites.await(site.admin.setPartitionCount("t", 5)).error());
-        sites.ok(site.admin.setConfig("t", "cleanup.policy", "compact"));
         assertEquals(
                 Errors.POLICY_VIOLATION,
-                sites.await(site.admin.setPartitionCount("t", 4)).error());
+                sites.await(site.admin.setConfig("t", "cleanup.policy", "compact"))
+                        .error());
+        site.createTopic("table", 2, "cleanup.policy=compact", "partitions.keep.order=true");
+        assertEquals(
+                Errors.POLICY_VIOLATION,
+                sites.await(site.admin.setPartitionCount("table", 4)).error());
+    }
+
+    @Test
+    void anEnforcedPartitionerNeedsSplits() {
+        var site = sites.start(1);
+        site.createTopic("t", 1, "partitioner.enforce=true");
+        assertEquals(
+                Errors.POLICY_VIOLATION,
+                sites.await(site.admin.setPartitionCount("t", 2)).error());
+    }
+
+    @Test
+    void aKeyThatIsPlacedByHandHidesNoLateBatch() {
+        var site = grown(1);
+        sealed(site);
+        for (int i = 0; i < 20; i++) site.write("t", 1, MOVED);
+        site.write("t", 1, STAYING);
+        site.write("t", 0, MOVED);
+
+        assertEquals(1, split(site).lateBatches());
     }
 }

@@ -108,17 +108,21 @@ public final class ShareHeartbeatRules {
         boolean isFull = heartbeat.topics() != null;
         boolean isReassigned = !partitions(before).equals(partitions(after));
         var assignment = isFull || isReassigned ? partitions(after) : null;
-        int intervalMs = heartbeatIntervalMs(update);
+        int intervalMs = heartbeatIntervalMs(update, partitions(after));
         int epoch = after.currentAssignment().epoch();
         update.reply(heartbeat.token(), new HeartbeatAccepted(after.id(), epoch, intervalMs, assignment));
         return null;
     }
 
     /// Members learn of new partitions only by heartbeats, and keys that have moved there wait meanwhile.
-    private static int heartbeatIntervalMs(ShareGroupUpdate update) {
+    private static int heartbeatIntervalMs(ShareGroupUpdate update, PartitionSet assigned) {
+        boolean isGrowing = assigned.byTopic().keySet().stream()
+                .map(update.cluster()::topic)
+                .anyMatch(topic -> topic != null && topic.splits().isGrowing());
         int intervalMs = update.times().heartbeatIntervalMs();
         var settings = ConfigValues.of(update.cluster().settings(update.group().id()));
-        return settings.get(GroupSettings.SHARE_ORDER).equals("key")
+        return isGrowing
+                        && settings.get(GroupSettings.SHARE_ORDER).equals("key")
                         && !settings.isSet(GroupSettings.SHARE_HEARTBEAT_MS.name())
                 ? Math.min(intervalMs, ORDERED_HEARTBEAT_MS)
                 : intervalMs;

@@ -79,8 +79,7 @@ public final class ProduceRoute implements Route {
             throw Problem.invalid("an %s needs acks=all".formatted(Problem.IDEMPOTENCY_KEY), "leave acks out");
         for (var part : withSchema) messages = part.encode(topic, messages, request, encoder);
         var settings = ConfigValues.of(request.kafka().image().config(ConfigResource.topic(topic)));
-        if (settings.get(TopicSettings.DELIVERY_DELAY).equals("on"))
-            messages = NewMessage.cancellingEverywhere(messages);
+        if (settings.get(TopicSettings.DELIVERY_DELAY).equals("on")) messages = NewMessage.cancellingByKey(messages);
         var outcomes =
                 write(request, new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers), messages);
         if (!parsed.isBatch()) return single(topic, parsed.keysJson().getFirst(), outcomes.getFirst());
