@@ -3,10 +3,8 @@ package io.millrace.client.deadletter;
 import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.TopicKeys;
 import io.millrace.model.Splits;
-import io.millrace.wire.Partitioner;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +44,10 @@ record RedriveSource(
     /// @param offset where the record was in that partition
     int partitionOf(@Nullable ByteBuffer key, int former, long offset) {
         if (key == null) return Math.max(former, 0);
-        if (keys.partitioner() != null || former < 0)
-            return Objects.requireNonNullElse(keys.partitioner(), Partitioner.MURMUR2)
-                    .partitionOf(key, partitions);
-        return new TopicKeys(partitions, null, keys.splits())
-                .descendantOf(key, former, offset, List.of(Partitioner.values()));
+        var keys = writers.keys();
+        return keys.declared() != null || former < 0
+                ? keys.partitioner().partitionOf(key, partitions)
+                : keys.descendantOf(key, former, offset, writers.likeliestFirst());
     }
 
     /// Whether a dead letter is from an earlier topic of this name.
