@@ -1,6 +1,5 @@
 package io.millrace.broker.activity;
 
-import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -61,20 +60,24 @@ public final class ClientRecorder {
         else if (request instanceof OffsetCommitRequestData commit)
             state.client().onCommit(hashOfOffsets(commit), nowNs);
         else if (request instanceof TxnOffsetCommitRequestData) client.onCommit(nowNs);
-        if (request instanceof FetchRequestData fetch) recordOffsets(context.image(), fetch, client);
+        if (request instanceof FetchRequestData fetch) recordOffsets(context, fetch, client);
         return new RecordedRequest(context, client, groupOf(request));
     }
 
-    private static void recordOffsets(ClusterImage image, FetchRequestData fetch, ClientActivity client) {
+    private static void recordOffsets(RequestContext context, FetchRequestData fetch, ClientActivity client) {
         for (var topic : fetch.topics()) {
             var id = topic.topicId();
             if (id.equals(Uuid.ZERO_UUID)) {
-                var named = image.readableTopic(topic.topic());
+                var named = context.image().readableTopic(topic.topic());
                 if (named.isEmpty()) continue;
                 id = named.get().id();
             }
             for (var partition : topic.partitions())
-                client.onFetchFrom(id, partition.partition(), partition.fetchOffset());
+                client.onFetchFrom(
+                        id,
+                        partition.partition(),
+                        partition.fetchOffset(),
+                        context.connectionState().client());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.broker.activity;
 
-import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -10,12 +9,10 @@ import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
-import io.millrace.request.activity.ClientActivity;
 import io.millrace.wire.OffsetLookupsField;
 import java.util.List;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// Records which offsets clients look up with ListOffsets, and answers the [OffsetLookupsField] of nodes.
 public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
@@ -50,30 +47,28 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
             return OffsetLookupsField.read(request)
                     .map(question -> answer(context, question))
                     .orElseGet(() -> ordinary.handle(context, request));
-        var client = context.connectionState().client().activity();
+
         return ordinary.handle(context, request).map(response -> {
-            if (client != null) record(context.image(), client, request, response);
+            record(context, request, response);
             return response;
         });
     }
 
     /// The response has the order of the request.
-    private void record(
-            ClusterImage image,
-            ClientActivity client,
-            ListOffsetsRequestData request,
-            ListOffsetsResponseData response) {
+    private void record(RequestContext context, ListOffsetsRequestData request, ListOffsetsResponseData response) {
         long nowNs = clock.monotonicNs();
+        var connection = context.connectionState().client();
+        var client = connection.activity();
+        if (client == null) return;
         var topics = response.topics().iterator();
         for (var requested : request.topics()) {
             var answers = topics.next().partitions().iterator();
-            var topic = image.readableTopic(requested.name()).orElse(null);
+            var topic = context.image().readableTopic(requested.name()).orElse(null);
             for (var asked : requested.partitions()) {
                 long offset = answers.next().offset();
                 if (topic == null || topic.partition(asked.partitionIndex()).isEmpty()) continue;
                 var partition = new PartitionId(topic.id(), asked.partitionIndex());
-                if (asked.timestamp() != ListOffsetsRequest.LATEST_TIMESTAMP) client.onOtherLookup(partition, nowNs);
-                else if (offset >= 0) client.onEndLookup(partition, offset, nowNs);
+                client.lookups().onLookup(partition, asked.timestamp(), offset, connection, nowNs);
             }
         }
     }
@@ -94,8 +89,8 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         return recorder.table(shard).all(nowNs).stream()
                 .filter(client -> client.identity().clientId().equals(question.clientId())
                         && client.identity().address().equals(question.address()))
-                .map(client ->
-                        new Seen(client.lookups(question.partition(), nowNs), client.hasFetched(question.partition())))
+                .map(client -> new Seen(
+                        client.lookups().of(question.partition(), nowNs), client.hasFetched(question.partition())))
                 .toList();
     }
 }

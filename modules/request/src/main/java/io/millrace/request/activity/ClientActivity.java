@@ -8,7 +8,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
-import io.millrace.model.activity.OffsetLookups;
 import io.millrace.model.activity.ReaderReport;
 import io.millrace.model.activity.Throttling;
 import java.time.Duration;
@@ -36,22 +35,16 @@ public final class ClientActivity {
 
     static final int MAX_ERRORS = 8;
     private static final int MAX_GROUPS = 4;
-    private static final int MAX_LOOKUPS = 256;
+
     private static final int MAX_MESSAGE_CHARS = 300;
 
     /// Longer names are not remembered. A part of a name could be the name of something with other rights.
     private static final int MAX_NAME_CHARS = 249;
 
     private static final long NS_PER_MS = 1_000_000;
-    private static final long NO_TIME = Long.MIN_VALUE;
+    static final long NO_TIME = Long.MIN_VALUE;
 
     private record Occurrences(String message, long count, long latestNs) {}
-
-    /// See [OffsetLookups].
-    private record Lookups(long end, long endNs, long otherNs) {
-
-        static final Lookups NONE = new Lookups(-1, NO_TIME, NO_TIME);
-    }
 
     private final ClientIdentity identity;
     private final long firstNs;
@@ -68,7 +61,7 @@ public final class ClientActivity {
 
     private final SequencedSet<String> soughtGroups = new LinkedHashSet<>();
     private final FirstOffsets firstOffsets = new FirstOffsets();
-    private final SequencedMap<PartitionId, Lookups> lookups = new LinkedHashMap<>();
+    private final RecentLookups lookups = new RecentLookups();
     private int connections;
 
     /// The connections that have fetched.
@@ -141,7 +134,8 @@ public final class ClientActivity {
     }
 
     /// A fetch names this offset.
-    public void onFetchFrom(Uuid topic, int partition, long offset) {
+    public void onFetchFrom(Uuid topic, int partition, long offset, ConnectedClient connection) {
+        lookups.onFetch(topic, partition, offset, connection);
         firstOffsets.onFetch(topic, partition, offset);
     }
 
@@ -149,20 +143,8 @@ public final class ClientActivity {
         return firstOffsets.of(partition.topicId()).containsKey(partition.index());
     }
 
-    /// ListOffsets has told the client the end of a partition.
-    public void onEndLookup(PartitionId partition, long end, long nowNs) {
-        remember(partition, new Lookups(end, nowNs, lookups.getOrDefault(partition, Lookups.NONE).otherNs));
-    }
-
-    /// The client has asked for another offset than the end.
-    public void onOtherLookup(PartitionId partition, long nowNs) {
-        var earlier = lookups.getOrDefault(partition, Lookups.NONE);
-        remember(partition, new Lookups(earlier.end, earlier.endNs, nowNs));
-    }
-
-    public OffsetLookups lookups(PartitionId partition, long nowNs) {
-        var known = lookups.getOrDefault(partition, Lookups.NONE);
-        return new OffsetLookups(known.end, ageMs(known.endNs, nowNs), ageMs(known.otherNs, nowNs));
+    public RecentLookups lookups() {
+        return lookups;
     }
 
     /// What the client has to do with a group and its topics; empty if nothing.
@@ -176,11 +158,6 @@ public final class ClientActivity {
         return seeksGroup || !offsets.isEmpty()
                 ? Optional.of(new ReaderReport(identity, seeksGroup, offsets))
                 : Optional.empty();
-    }
-
-    private void remember(PartitionId partition, Lookups latest) {
-        lookups.putLast(partition, latest);
-        if (lookups.size() > MAX_LOOKUPS) lookups.pollFirstEntry();
     }
 
     private static <T> void remember(SequencedSet<T> known, T entry, int max) {
@@ -271,7 +248,7 @@ public final class ClientActivity {
                 .toList();
     }
 
-    private static long ageMs(long timeNs, long nowNs) {
+    static long ageMs(long timeNs, long nowNs) {
         return timeNs == NO_TIME ? ClientReport.NEVER : Math.max(0, nowNs - timeNs) / NS_PER_MS;
     }
 }
