@@ -3,6 +3,7 @@ package io.millrace.broker.activity;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.OffsetLookups;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -18,10 +19,10 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
 
     /// What one event loop knows of a client.
-    private record Seen(OffsetLookups lookups, boolean hasFetched) {
+    private record Seen(OffsetLookups lookups, long fetchIdleMs) {
 
         /// For a loop that does not answer: the client may have asked for anything there.
-        static final Seen UNKNOWN = new Seen(new OffsetLookups(-1, 0, 0), false);
+        static final Seen UNKNOWN = new Seen(new OffsetLookups(-1, 0, 0), ClientReport.NEVER);
     }
 
     private final ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> ordinary;
@@ -73,14 +74,14 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         }
     }
 
-    /// A client that has not fetched yet may still ask for another offset.
+    /// A client that has not fetched since its lookup may still ask for another offset.
     private Promise<ListOffsetsResponseData> answer(RequestContext context, OffsetLookupsField question) {
         return shards.collect(context.shard(), owner -> ofLoop(owner, question), () -> List.of(Seen.UNKNOWN))
                 .map(loops -> {
                     var all = loops.stream().flatMap(List::stream).toList();
                     var merged = all.stream().map(Seen::lookups).reduce(OffsetLookups.NONE, OffsetLookups::merge);
-                    return OffsetLookupsField.toResponse(
-                            all.stream().anyMatch(Seen::hasFetched) ? merged : OffsetLookups.NONE);
+                    boolean hasFetched = all.stream().anyMatch(seen -> seen.fetchIdleMs() <= merged.endAgeMs());
+                    return OffsetLookupsField.toResponse(hasFetched ? merged : OffsetLookups.NONE);
                 });
     }
 
@@ -89,8 +90,7 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         return recorder.table(shard).all(nowNs).stream()
                 .filter(client -> client.identity().clientId().equals(question.clientId())
                         && client.identity().address().equals(question.address()))
-                .map(client -> new Seen(
-                        client.lookups().of(question.partition(), nowNs), client.hasFetched(question.partition())))
+                .map(client -> new Seen(client.lookups().of(question.partition(), nowNs), client.fetchIdleMs(nowNs)))
                 .toList();
     }
 }

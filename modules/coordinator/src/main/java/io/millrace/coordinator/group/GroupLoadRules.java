@@ -98,9 +98,7 @@ final class GroupLoadRules {
     /// Updates all groups, because cluster changes were not tracked for a while.
     static Decision<GroupCommand, GroupRecord, GroupResponse> refreshAll(Collection<Group> groups, Context context) {
         return refresh(groups, context, _ -> true, RegexSubscriptionRules::resolveAll)
-                .and(groups.stream()
-                        .map(group -> GrowthRules.onLoaded(group, context))
-                        .toList());
+                .and(GrowthRules.onLoaded(groups, context));
     }
 
     /// Updates the groups that read a changed topic. Uses the newest metadata: a change that had to be retried can

@@ -186,8 +186,6 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     public void apply(GroupRecord record) {
         if (record instanceof TransactionEnded) change(record); // of several groups
         else memory.track(groups, record.group(), () -> change(record));
-        if (groups.get(record.group()) instanceof Group group && group.isEmpty())
-            group.offsets().forgetSplitProgress();
     }
 
     private void change(GroupRecord record) {
@@ -219,6 +217,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case PendingMemberRemoved removed -> classicGroup(record).removePendingMember(removed.memberId());
             case StateChanged changed -> classicGroup(record).setMetadata(changed.metadata());
         }
+        if (groups.get(record.group()) instanceof Group group && group.isEmpty())
+            group.offsets().forgetSplitProgress();
     }
 
     /// The number of groups.

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.group.state.AssignmentProtocol;
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.ConsumerGroupMember;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.group.state.OpaqueBytes;
@@ -267,6 +269,17 @@ class SplitGateTest {
         growEarlier();
         assertSettlesWith(ALL);
         assertEquals(List.of(-1L, -1L, 0L, 0L), fetch(ALL));
+    }
+
+    @Test
+    void manyStoppedGroupsGetTheirOffsetsInSteps() {
+        var offset = new CommittedOffset(SPLIT, -1, "", shard.nowMs(), -1, cluster.id(TOPIC));
+        for (int i = 0; i < 50; i++)
+            shard.stateMachine.apply(new GroupRecord.OffsetCommitted("g" + i, TOPIC, 0, offset));
+        grow(2, 102);
+        assertTrue(shard.log.size() < 5_000);
+        shard.advance(1_000);
+        assertEquals(5_000, shard.log.size());
     }
 
     private void beginWith(Protocol protocol, OffsetLookups seen) {

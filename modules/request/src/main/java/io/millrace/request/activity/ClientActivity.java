@@ -4,7 +4,6 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.quota.AppliedQuota;
 import io.millrace.metadata.quota.QuotaType;
-import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
@@ -139,8 +138,9 @@ public final class ClientActivity {
         firstOffsets.onFetch(topic, partition, offset);
     }
 
-    public boolean hasFetched(PartitionId partition) {
-        return firstOffsets.of(partition.topicId()).containsKey(partition.index());
+    /// The time since its latest fetch, or [ClientReport#NEVER].
+    public long fetchIdleMs(long nowNs) {
+        return ageMs(fetchEndNs, nowNs);
     }
 
     public RecentLookups lookups() {
@@ -212,7 +212,7 @@ public final class ClientActivity {
                         readers > 0,
                         ageMs(firstNs, nowNs),
                         ageMs(latestNs, nowNs),
-                        ageMs(fetchEndNs, nowNs),
+                        fetchIdleMs(nowNs),
                         ageMs(commitNs, nowNs)),
                 new ClientReport.Rates(
                         requests.perSecond(nowNs), producedBytes.perSecond(nowNs), fetchedBytes.perSecond(nowNs)),

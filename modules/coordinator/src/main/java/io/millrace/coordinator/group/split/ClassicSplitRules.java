@@ -56,6 +56,9 @@ public final class ClassicSplitRules {
     /// How long an assignment waits for the coordinator to learn of its partitions. Then it is taken as it is.
     private static final long MAX_METADATA_WAIT_MS = 5_000;
 
+    /// KafkaJS processes nothing while it waits for the response to a heartbeat, so it would not reach the split.
+    private static final String KAFKAJS_ASSIGNOR = "RoundRobinAssigner";
+
     private static final long RETRY_MS = 50;
 
     private ClassicSplitRules() {}
@@ -177,6 +180,7 @@ public final class ClassicSplitRules {
     public static Decision<GroupCommand, GroupRecord, GroupResponse> heartbeat(
             ClassicGroup group, Heartbeat heartbeat, Context context) {
         return msSinceGrowth(group, context) < HOLD_HEARTBEATS_FROM_MS
+                        || KAFKAJS_ASSIGNOR.equals(group.metadata().protocol())
                 ? HeartbeatRules.decide(group, heartbeat)
                 : postpone(group, heartbeat.memberRef(), heartbeat.token(), heartbeat);
     }

@@ -8,15 +8,19 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.SplitProgress;
+import io.millrace.coordinator.group.state.TimerKeys;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
 import io.millrace.model.statemachine.Decision;
+import io.millrace.model.statemachine.Effect;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// Begins the wait of a group when one of its topics grows in key order, or when its coordinator is loaded.
 ///
@@ -24,15 +28,18 @@ import java.util.TreeSet;
 /// record, whenever that is, and whatever its `auto.offset.reset`.
 public final class GrowthRules {
 
+    /// Beyond that, groups without members get their offsets in further steps, as after a failover.
+    private static final int MAX_RECORDS_PER_STEP = 4_096;
+
+    private static final long STEP_INTERVAL_MS = 100;
+
     private GrowthRules() {}
 
     /// @param oldCounts the previous numbers of partitions of the topics that have grown, by name
     public static List<Decision<GroupCommand, GroupRecord, GroupResponse>> onGrown(
             Collection<Group> groups, Map<String, Integer> oldCounts, Context context) {
         if (oldCounts.isEmpty()) return List.of();
-        return groups.stream()
-                .map(group -> onGrown(new SplitUpdate(group, context), oldCounts))
-                .toList();
+        return inSteps(groups, group -> onGrown(new SplitUpdate(group, context), oldCounts));
     }
 
     private static Decision<GroupCommand, GroupRecord, GroupResponse> onGrown(
@@ -51,15 +58,38 @@ public final class GrowthRules {
     }
 
     /// The previous coordinator may not have seen a growth.
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> onLoaded(Group group, Context context) {
+    public static List<Decision<GroupCommand, GroupRecord, GroupResponse>> onLoaded(
+            Collection<Group> groups, Context context) {
+        return inSteps(groups, group -> onLoaded(group, context));
+    }
+
+    private static Decision<GroupCommand, GroupRecord, GroupResponse> onLoaded(Group group, Context context) {
         var update = new SplitUpdate(group, context);
         var read = new TreeSet<>(update.subscriptions());
         read.addAll(group.offsets().topics());
         for (var topic : update.withSplits(read))
             for (var growth : topic.splits().growths())
                 if (isBefore(update, topic, growth)) startAtFirstRecords(update, topic, growth);
-        beginWait(update, false);
+        if (update.progress().currentWait() == null) beginWait(update, false);
         return update.decision();
+    }
+
+    private static List<Decision<GroupCommand, GroupRecord, GroupResponse>> inSteps(
+            Collection<Group> groups, Function<Group, Decision<GroupCommand, GroupRecord, GroupResponse>> rule) {
+        var decisions = new ArrayList<Decision<GroupCommand, GroupRecord, GroupResponse>>();
+        int records = 0;
+        for (var group : groups) {
+            if (group.isEmpty() && records >= MAX_RECORDS_PER_STEP) continue;
+            var decision = rule.apply(group);
+            if (group.isEmpty()) records += decision.records().size();
+            if (!decision.records().isEmpty()) decisions.add(decision);
+        }
+        if (records >= MAX_RECORDS_PER_STEP)
+            decisions.add(new Decision<>(
+                    List.of(),
+                    List.of(new Effect.SetTimer<>(
+                            TimerKeys.REFRESH_METADATA, STEP_INTERVAL_MS, new GroupCommand.RefreshMetadata()))));
+        return decisions;
     }
 
     /// Whether nothing shows that the group has read the topic since a growth. Without any offset, a group is

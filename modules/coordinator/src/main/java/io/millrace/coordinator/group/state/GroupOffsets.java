@@ -41,7 +41,7 @@ public final class GroupOffsets {
 
     /// The approximate memory of the offsets, including those of open transactions.
     public long heapBytes() {
-        return heapBytes + committers().size() * COMMITTER_BYTES;
+        return heapBytes + committers().size() * COMMITTER_BYTES + splitProgress.heapBytes();
     }
 
     /// The ids of the producers whose transactions have committed offsets lately.

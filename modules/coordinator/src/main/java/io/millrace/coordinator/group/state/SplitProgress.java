@@ -100,6 +100,10 @@ public final class SplitProgress {
         return ends.get(partition);
     }
 
+    long heapBytes() {
+        return (scans.size() + starts.size() + ends.size()) * Group.PARTITION_BYTES;
+    }
+
     void apply(SplitRecord record) {
         switch (record) {
             case SplitRecord.WaitChanged changed -> currentWait = changed.next();
