@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Groups in a topic that grows from 2 to 4 partitions, and splits at offset 10.
 class SplitGateTest {
@@ -161,19 +162,22 @@ class SplitGateTest {
         assertSettlesWith(PARENTS);
     }
 
-    @Test
-    void aClassicGroupThatHasCaughtUpRebalancesOnceAndHearsOfItAtOnce() {
+    @ParameterizedTest
+    @ValueSource(ints = {2_000, 4_500})
+    void aClassicGroupThatHasCaughtUpRebalancesOnceAndHearsOfItAtOnce(int sealedAfterMs) {
         start(Protocol.EAGER);
         var leader = classics.getFirst();
         int generation = leader.generation();
         grow(2, 4);
         leader.rejoin();
         run(1_000);
+        assertEquals(generation, leader.generation());
         assertEquals(PARENTS, owned());
-        shard.advance(1_000);
+        shard.advance(sealedAfterMs - 1_000);
         long heartbeat = shard.send(GroupStateMachineHost.heartbeat(leader.memberRef(), generation));
         for (int parent : PARENTS) commit(parent, SPLIT);
         seal(Split.State.SEALED);
+        assertTrue(shard.isWaiting(heartbeat));
         shard.advance(300);
         assertEquals(new GroupResponse.Refused(Errors.REBALANCE_IN_PROGRESS), shard.response(heartbeat));
         assertSettlesWith(ALL);
@@ -313,7 +317,7 @@ class SplitGateTest {
     }
 
     private void assertSettlesWith(Set<Integer> expected) {
-        run(8_000);
+        run(12_000);
         var joins = classics.stream().map(ClassicConsumer::joins).toList();
         run(8_000);
         assertEquals(expected, owned());

@@ -105,7 +105,7 @@ public final class ConsumerHeartbeatRules {
         var wait = update.group().offsets().splitProgress().currentWait();
         if (wait != null) return wait;
         var group = update.group().id();
-        wait = new SplitProgress.Wait(update.context().nowMs(), Set.of(), false);
+        wait = new SplitProgress.Wait(update.context().nowMs(), Set.of());
         update.addEphemeral(new SplitRecord.WaitChanged(group, wait));
         update.setTimer(TimerKeys.splits(group), 0, new SplitCommand.CheckSplits(group));
         return wait;

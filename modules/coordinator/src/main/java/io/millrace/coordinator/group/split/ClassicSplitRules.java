@@ -19,9 +19,11 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.SplitProgress.Wait;
+import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.coordinator.group.state.SubscriptionParser;
 import io.millrace.coordinator.group.state.TimerKeys;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Split;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
 import java.util.ArrayList;
@@ -44,8 +46,11 @@ import org.jspecify.annotations.Nullable;
 /// and the heartbeats shortly before it are answered when it begins.
 public final class ClassicSplitRules {
 
-    /// After a growth: the default of `split.quiet.ms`, the time to seal a split, and a second to commit.
-    private static final long OWED_REBALANCE_MS = 3_400;
+    /// The time that a group gets to commit, from the last check that has found an open split.
+    static final long COMMIT_MS = 1_200;
+
+    /// For this long after a growth, open splits put off its rebalance.
+    private static final long MAX_SEAL_WAIT_MS = 5_000;
 
     /// After a growth. The successor of an earlier heartbeat is soon enough.
     private static final long HOLD_HEARTBEATS_FROM_MS = 1_300;
@@ -82,8 +87,7 @@ public final class ClassicSplitRules {
         }
         update.add(SyncGroupRules.decide(group, assignment.toSync(), context.nowMs(), context.config()));
         var wait = update.progress().currentWait();
-        if (!withheld.isEmpty())
-            update.setWait(new Wait(wait == null ? context.nowMs() : wait.sinceMs(), withheld, false));
+        if (!withheld.isEmpty()) update.setWait(new Wait(wait == null ? context.nowMs() : wait.sinceMs(), withheld));
         else if (wait != null) update.setWait(null);
         return update.decision();
     }
@@ -141,16 +145,27 @@ public final class ClassicSplitRules {
     /// @param withheld what the group may not have now
     static void rebalanceIfDue(SplitUpdate update, ClassicGroup group, Wait wait, Set<PartitionId> withheld) {
         if (!(group.state() instanceof ClassicGroupState.Stable)) return;
+        if (wait.isRebalanceOwed() && update.nowMs() - wait.sinceMs() < MAX_SEAL_WAIT_MS && hasOpenSplit(update)) {
+            update.add(new SplitRecord.WaitChanged(
+                    group.id(), new Wait(wait.sinceMs(), wait.withheld(), update.nowMs() + COMMIT_MS)));
+            return;
+        }
         long stableMs =
                 update.nowMs() - Math.max(wait.sinceMs(), group.metadata().stateSinceMs());
         boolean isDue = wait.isRebalanceOwed()
-                ? update.nowMs() - wait.sinceMs() >= OWED_REBALANCE_MS
+                ? update.nowMs() >= wait.rebalanceAtMs()
                 : stableMs >= MIN_REBALANCE_INTERVAL_MS && !withheld.containsAll(wait.withheld());
         if (!isDue && !withheld.isEmpty()) return;
         var rebalance =
                 new ClassicGroupUpdate(group, update.nowMs(), update.context().config());
         RebalanceRules.prepare(rebalance, "a topic has new partitions");
         update.add(rebalance.decision());
+    }
+
+    private static boolean hasOpenSplit(SplitUpdate update) {
+        return update.withSplits(update.subscriptions()).stream()
+                .flatMap(topic -> topic.splits().all().stream())
+                .anyMatch(Split::isOpen);
     }
 
     /// Decides a JoinGroup request of an existing group. A member that rejoins because it has noticed a growth

@@ -120,8 +120,7 @@ public final class GrowthRules {
             unassigned.addAll(update.unassignedChildren(topic));
             StartOffsetRules.onReadEarlier(update, topic);
         }
-        if (!unassigned.isEmpty())
-            update.setWait(new SplitProgress.Wait(
-                    update.nowMs(), unassigned, hasGrown && update.gate().applies()));
+        long rebalanceAtMs = hasGrown && update.gate().applies() ? update.nowMs() + ClassicSplitRules.COMMIT_MS : -1;
+        if (!unassigned.isEmpty()) update.setWait(new SplitProgress.Wait(update.nowMs(), unassigned, rebalanceAtMs));
     }
 }

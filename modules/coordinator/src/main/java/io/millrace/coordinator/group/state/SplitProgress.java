@@ -21,15 +21,23 @@ public final class SplitProgress {
 
     /// A time in which partitions are withheld from the group.
     ///
-    /// @param withheld        what the assignment of a classic group lacks
-    /// @param isRebalanceOwed whether a classic group has yet to rebalance for the growth at `sinceMs`
-    public record Wait(long sinceMs, Set<PartitionId> withheld, boolean isRebalanceOwed) {
+    /// @param withheld      what the assignment of a classic group lacks
+    /// @param rebalanceAtMs when a classic group rebalances for the growth at `sinceMs`; -1 if that is not owed
+    public record Wait(long sinceMs, Set<PartitionId> withheld, long rebalanceAtMs) {
 
         /// A group that has caught up waits for a shorter time.
         private static final long SHORT_MS = 10_000;
 
         private static final int SHORT_INTERVAL_MS = 200;
         private static final int LONG_INTERVAL_MS = 1_000;
+
+        public Wait(long sinceMs, Set<PartitionId> withheld) {
+            this(sinceMs, withheld, -1);
+        }
+
+        public boolean isRebalanceOwed() {
+            return rebalanceAtMs >= 0;
+        }
 
         /// The time between two checks, and between the heartbeats of a member that waits.
         public int intervalMs(long nowMs) {
