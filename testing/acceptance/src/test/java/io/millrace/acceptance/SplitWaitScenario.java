@@ -60,7 +60,7 @@ class SplitWaitScenario {
             producer.initTransactions();
             producer.beginTransaction();
 
-            producer.send(record(0, "aborted"));
+            var _ = producer.send(record(0, "aborted"));
             producer.flush();
             producer.abortTransaction();
         }
@@ -138,7 +138,9 @@ class SplitWaitScenario {
 
     private void write(int partition, String... values) {
         try (var producer = producer(Map.of())) {
-            for (var value : values) producer.send(record(partition, value));
+            for (var value : values) {
+                var _ = producer.send(record(partition, value));
+            }
         }
     }
 

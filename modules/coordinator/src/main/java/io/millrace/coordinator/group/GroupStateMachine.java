@@ -217,8 +217,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case PendingMemberRemoved removed -> classicGroup(record).removePendingMember(removed.memberId());
             case StateChanged changed -> classicGroup(record).setMetadata(changed.metadata());
         }
-        if (groups.get(record.group()) instanceof Group group && group.isEmpty())
-            group.offsets().forgetSplitProgress();
+        var group = groups.get(record.group());
+        if (group != null && group.isEmpty()) group.offsets().forgetSplitProgress();
     }
 
     /// The number of groups.
@@ -241,8 +241,8 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
 
     /// Whether partitions are withheld from a group until it has passed a split.
     public boolean waitsAtSplit(String id) {
-        return groups.get(id) instanceof Group group
-                && group.offsets().splitProgress().currentWait() != null;
+        var group = groups.get(id);
+        return group != null && group.offsets().splitProgress().currentWait() != null;
     }
 
     /// A copy of the ids of all groups.
