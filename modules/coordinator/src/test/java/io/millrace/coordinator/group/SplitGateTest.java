@@ -130,6 +130,7 @@ class SplitGateTest {
         assertSettlesWith(ALL);
         change(Split::reopened);
         failOver();
+        classics.forEach(ClassicConsumer::rejoin);
         assertSettlesWith(ALL);
     }
 
