@@ -68,7 +68,7 @@ public enum PrivateTag {
     // DescribeShareGroupOffsets, AlterShareGroupOffsets
     DELIVERY_COUNTS(20_000),
     /// Asks for this instead of the counts, and marks the partitions in which the group has finished all records.
-    FINISHED(20_150),
+    FINISHED(20_155),
     DEAD_LETTER_TOPIC(20_051),
     TOPIC_USE(20_052),
     SKIPPED_END(20_010),

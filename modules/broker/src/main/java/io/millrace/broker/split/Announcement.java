@@ -20,6 +20,10 @@ final class Announcement {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int METADATA_VERSION = 12;
 
+    /// Groups hear of a growth with their next heartbeat, up to five seconds later. Keys wait less for that if
+    /// producers are asked to refresh only after this time. A multiple of the tick.
+    private static final long HEAD_START_NS = Duration.ofSeconds(1).toNanos();
+
     private final long index;
     private final Set<Integer> asked = new HashSet<>();
     private final Set<Integer> informed = new HashSet<>();
@@ -36,7 +40,7 @@ final class Announcement {
         return made;
     }
 
-    /// The time since it was made; until then, since the growth.
+    /// Once it is made, the time since clients were asked to refresh; negative until then.
     long ageNs() {
         return ageNs;
     }
@@ -51,7 +55,7 @@ final class Announcement {
 
     void make() {
         if (made.isDone()) return;
-        ageNs = 0;
+        ageNs = -HEAD_START_NS;
         made.complete(true);
     }
 

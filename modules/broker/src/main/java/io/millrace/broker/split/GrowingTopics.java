@@ -96,9 +96,7 @@ final class GrowingTopics {
         var announcement = new Announcement(shard.image().index());
         var earlier = growing.put(topic.id(), announcement);
         if (earlier != null) announcement.whenMade().thenAccept(_ -> earlier.make());
-        announcement
-                .whenMade()
-                .thenAccept(_ -> runtime.hold(shard, topic, runtime.users(shard).announce(topic)));
+
         // a node that starts later has nobody to wait for
         if (topic.splits().all().stream().noneMatch(split -> split.version() == 0)) announcement.make();
         announcement.onTick(0, shard, clients);
@@ -123,7 +121,10 @@ final class GrowingTopics {
 
     private void tick(Topic topic, Announcement announcement) {
         announcement.onTick(TICK_NS, shard, clients);
-        if (!announcement.whenMade().isDone() || !isWritable(topic.id())) return;
+        if (!isKnownFor(topic.id(), 0)) return;
+        if (announcement.ageNs() == 0)
+            runtime.hold(shard, topic, runtime.users(shard).announce(topic));
+        if (!isWritable(topic.id())) return;
         var settings = runtime.node().topicValues().apply(shard.image(), topic.name());
         var quietTime = settings.get(TopicSettings.SPLIT_QUIET);
         boolean isOverdue = announcement.ageNs()

@@ -265,6 +265,10 @@ class SplitGateTest {
     void aLookupOfTheEndThatMayBeOfAnotherClientReleasesNothing(long endAgeMs, long otherAgeMs) {
         beginWith(Protocol.EAGER, new OffsetLookups(END, endAgeMs, otherAgeMs));
         assertSettlesWith(PARENTS);
+
+        for (int parent : PARENTS) commit(parent, END);
+        assertSettlesWith(ALL);
+        assertEquals(List.of(END, END, 0L, 0L), fetch(ALL), "nothing is skipped");
     }
 
     @Test

@@ -94,7 +94,7 @@ class SplitSealingTest {
     @Test
     void noBatchOvertakesTheRetryOfARefusedBatch() {
         var site = grown(1);
-        sites.runFor(500);
+        sites.runFor(1_500);
         var client = client(site, "kgo");
 
         assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, sendOnce(client, 1, MOVED));

@@ -109,8 +109,13 @@ public final class GrowthRules {
         // a link never replaces an offset that was committed here
         boolean isCopied = update.group().offsets().ofTopic(topic.name()).values().stream()
                 .anyMatch(offset -> offset.leaderEpoch() == CommittedOffset.COPIED);
-        for (int child = growth.from(); child < growth.to(); child++)
-            update.commitIfAbsent(topic, child, 0, isCopied ? CommittedOffset.COPIED : -1);
+        // with an offset, a group that never commits would read the children again after each restart
+        boolean mayNeverCommit =
+                !update.gate().applies() && !update.group().offsets().topics().contains(topic.name());
+        for (int child = growth.from(); child < growth.to(); child++) {
+            if (mayNeverCommit) StartOffsetRules.offerFirstRecord(update, new PartitionId(topic.id(), child));
+            else update.commitIfAbsent(topic, child, 0, isCopied ? CommittedOffset.COPIED : -1);
+        }
     }
 
     /// Also if the group does not wait at splits: a classic group may have to rebalance for the children.

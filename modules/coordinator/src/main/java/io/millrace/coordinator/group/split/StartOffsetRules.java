@@ -92,9 +92,10 @@ public final class StartOffsetRules {
         if (topic == null
                 || !(update.progress().starts().get(parent) instanceof Unknown start)
                 || start.dueMs() != Unknown.RUNNING) return;
-        if (!hasBegunAtEnd(update, start, found.lookups()))
+        if (!hasBegunAtEnd(update, start, found.lookups())) {
             update.setStart(parent, new Unknown(start.askedMs(), update.nowMs() + LOOKUP_MS, false));
-        else if (update.progress().end(parent) == null)
+            if (mayHaveBegunAtEnd(update, start, found.lookups())) offerFirstRecords(update, topic, parent);
+        } else if (update.progress().end(parent) == null)
             update.setStart(parent, new AtEnd(found.lookups().end(), 0));
         else offerEnds(update, topic, parent, found.lookups().end());
     }
@@ -106,6 +107,25 @@ public final class StartOffsetRules {
                 && lookups.end() >= 0
                 && lookups.endAgeMs() <= nowMs - start.askedMs()
                 && lookups.otherAgeMs() > nowMs - Math.min(start.askedMs(), wait.sinceMs());
+    }
+
+    /// Not if the client has only asked for another offset. A new leader knows of no question.
+    private static boolean mayHaveBegunAtEnd(SplitUpdate update, Unknown start, OffsetLookups lookups) {
+        long sinceAskedMs = update.nowMs() + TOLERANCE_MS - start.askedMs();
+        return start.askedMs() != Unknown.EARLIER
+                && (lookups.endAgeMs() <= sinceAskedMs || lookups.otherAgeMs() > sinceAskedMs);
+    }
+
+    /// In doubt, a group reads the history of the children rather than skip what they get while they are withheld.
+    private static void offerFirstRecords(SplitUpdate update, ClusterView.Topic topic, PartitionId parent) {
+        for (var child : withDescendants(topic, Set.of(parent.index())))
+            if (!child.equals(parent) && update.gate().withholds(topic, child.index())) offerFirstRecord(update, child);
+        if (update.gate().committed(topic, parent.index()) >= 0) update.checkAfter(0);
+    }
+
+    /// Until the group commits, or for one rebalance.
+    static void offerFirstRecord(SplitUpdate update, PartitionId child) {
+        update.setStart(child, new AtEnd(0, update.nowMs() + OFFER_MS));
     }
 
     /// Also in the parent, because eager members drop their positions in the rebalance that assigns the children.
