@@ -58,6 +58,9 @@ final class SplitLeader {
     /// Time counts as quiet only while the log is committed as fast as it grows.
     private long awaitedOffset;
 
+    /// The end of the log after a third of the quiet time. Groups commit that far during the rest of it.
+    private long splitOffset;
+
     SplitLeader(Shard shard, Quorum quorum, DelayedKeys delayed, PartitionId id, int epoch) {
         this.shard = shard;
         this.quorum = quorum;
@@ -90,15 +93,16 @@ final class SplitLeader {
             hold(0);
             return;
         }
+        if (quietNs <= quietTime.toNanos() / 3 || isOverdue) splitOffset = replica.logEndOffset();
         if (replica.highWatermark() >= awaitedOffset) {
             quietNs += tickNs;
             awaitedOffset = replica.logEndOffset();
         }
         if (isSubmitting || !waiting.isEmpty()) return;
         for (var split : splits()) {
-            if (split.isOpen() && !delayed.areDelivered(split, replica)) continue;
-            if (isOverdue && !split.isFinal()) seal(split, Split.State.FINAL, replica);
-            else if (split.isOpen() && quietNs >= quietTime.toNanos()) seal(split, Split.State.SEALED, replica);
+            if (split.isOpen() && !delayed.areDelivered(split, replica)) splitOffset = replica.logEndOffset();
+            else if (isOverdue && !split.isFinal()) seal(split, Split.State.FINAL);
+            else if (split.isOpen() && quietNs >= quietTime.toNanos()) seal(split, Split.State.SEALED);
         }
     }
 
@@ -143,8 +147,8 @@ final class SplitLeader {
         });
     }
 
-    private void seal(Split split, Split.State state, Replica replica) {
-        var next = split.with(state, split.isOpen() ? replica.logEndOffset() : split.offset());
+    private void seal(Split split, Split.State state) {
+        var next = split.with(state, split.isOpen() ? splitOffset : split.offset());
         proposed.merge(split.from(), next, (first, _) -> first.version() == next.version() ? first : next);
         submit(next, () -> {
             if (split.isOpen()) LOG.info("{}: split for {} partitions at offset {}", name(), next.to(), next.offset());

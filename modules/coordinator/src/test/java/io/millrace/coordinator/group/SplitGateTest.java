@@ -164,7 +164,7 @@ class SplitGateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2_000, 4_500})
+    @ValueSource(ints = {3_000, 5_500})
     void aClassicGroupThatHasCaughtUpRebalancesOnceAndHearsOfItAtOnce(int sealedAfterMs) {
         start(Protocol.EAGER);
         var leader = classics.getFirst();

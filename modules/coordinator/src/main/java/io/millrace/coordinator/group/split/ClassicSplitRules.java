@@ -50,10 +50,10 @@ public final class ClassicSplitRules {
     static final long COMMIT_MS = 1_200;
 
     /// For this long after a growth, open splits put off its rebalance.
-    private static final long MAX_SEAL_WAIT_MS = 5_000;
+    private static final long MAX_SEAL_WAIT_MS = 6_000;
 
     /// After a growth. The successor of an earlier heartbeat is soon enough.
-    private static final long HOLD_HEARTBEATS_FROM_MS = 1_300;
+    private static final long HOLD_HEARTBEATS_FROM_MS = 2_300;
 
     /// While other partitions stay withheld, released partitions are collected for this long after a rebalance.
     private static final long MIN_REBALANCE_INTERVAL_MS = 5_000;
