@@ -1,7 +1,7 @@
 package io.millrace.sim.scenario;
 
-import io.millrace.sim.scenario.Mutation.EmptyBody;
-import io.millrace.sim.scenario.Mutation.ReturnValue;
+import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
+import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
