@@ -11,6 +11,7 @@ import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.UndoImage;
 import io.millrace.metadata.placement.NodeSettings;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -136,20 +138,30 @@ public final class AutoTopicCreator {
 
     /// Running clients go on using the partitions of a topic that was deleted by mistake. -1 for the default.
     private int partitionsOf(ClusterImage image, String topic) {
-        if (!configs.serverValues(image).get(ObjectStoreSettings.KEEP_PARTITIONS)) return -1;
+        boolean keepsAll = configs.serverValues(image).get(ObjectStoreSettings.KEEP_PARTITIONS);
+        return recentlyDeleted(image, topic)
+                .filter(saved -> keepsAll || !saved.partitioner().isEmpty())
+                .map(Deletion.Saved::partitions)
+                .orElse(-1);
+    }
+
+    private static Optional<Deletion.Saved> recentlyDeleted(ClusterImage image, String topic) {
         return UndoImage.lastDeletion(image, topic)
                 .filter(deletion -> deletion.isRecent(image))
-                .map(deletion -> deletion.saved().partitions())
-                .orElse(-1);
+                .map(Deletion::saved);
     }
 
     /// A client may ask for a dead-letter topic before its group has a dead letter. The topic is the client's
     /// then, so it gets none of the rights that follow from a group.
     private List<ConfigEntry> settingsOf(ClusterImage image, String topic) {
-        return DeadLetterSettings.defaultGroup(topic, configs.serverValues(image))
-                        .isPresent()
-                ? List.of(new ConfigEntry(TopicSettings.DEAD_LETTER_QUEUE.name(), "true"))
-                : List.of();
+        var settings = new ArrayList<ConfigEntry>();
+        if (DeadLetterSettings.defaultGroup(topic, configs.serverValues(image)).isPresent())
+            settings.add(new ConfigEntry(TopicSettings.DEAD_LETTER_QUEUE.name(), "true"));
+        recentlyDeleted(image, topic)
+                .map(Deletion.Saved::partitioner)
+                .filter(name -> !name.isEmpty())
+                .ifPresent(name -> settings.add(new ConfigEntry(TopicSettings.PARTITIONER.name(), name)));
+        return settings;
     }
 
     private static boolean mayCreate(RequestContext context, String topic) {

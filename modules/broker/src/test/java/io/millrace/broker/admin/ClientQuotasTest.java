@@ -226,7 +226,11 @@ class ClientQuotasTest {
         grow.topics()
                 .add(new CreatePartitionsTopic().setName("orders").setCount(21).setAssignments(null));
         var grown = TestRequests.encoded(
-                new CreatePartitionsHandler(quorum, barrier, (_, _, _) -> Promise.completed(Optional.empty()))
+                new CreatePartitionsHandler(
+                                quorum,
+                                barrier,
+                                (_, _, _) -> Promise.completed(Optional.empty()),
+                                (_, _, _) -> Promise.completed(Optional.empty()))
                         .handle(limited(3, usage), grow),
                 3);
         assertEquals(

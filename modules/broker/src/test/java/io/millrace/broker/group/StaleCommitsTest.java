@@ -28,7 +28,7 @@ class StaleCommitsTest {
                             Uuid.ZERO_UUID,
                             3,
                             0,
-                            new Deletion.Saved(0, 0, 4, new TreeMap<>(), List.of("g"), ""))),
+                            new Deletion.Saved(0, 0, 4, new TreeMap<>(), List.of("g"), "", ""))),
                     new MetadataRecord.TopicCreated(NEW, "t"),
                     new MetadataRecord.PartitionCreated(
                             NEW, 0, PartitionState.ofReplicas(List.of(1)).startingIn(5))),

@@ -99,6 +99,11 @@ class ConsumerRetentionTest {
     /// The state of share groups, which all begin at `shareStart`.
     private final class StartOffsets implements ShareStateStore {
 
+        @Override
+        public Promise<Boolean> hasFinished(Shard caller, SharePartition partition) {
+            return Promise.completed(false);
+        }
+
         private final ShareStateStore others;
 
         private StartOffsets(ShareStateStore others) {

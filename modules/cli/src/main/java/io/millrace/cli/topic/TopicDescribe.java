@@ -6,6 +6,7 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.ClientException;
 import io.millrace.client.FieldNames;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.config.Owners;
@@ -23,10 +24,12 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.retention.HeldRecords;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +80,7 @@ final class TopicDescribe extends AdminCommand {
         var earliest = OffsetLookup.findAvailable(kafka(), topic, OffsetLookup.EARLIEST);
         var latest = OffsetLookup.highWatermarks(kafka(), name, earliest.keySet());
         var sizes = PartitionSizes.of(kafka(), List.of(topic));
-        var moves = ReplicaMove.among(kafka(), partitions);
+        var moves = findMoves(partitions);
         var rows = new ArrayList<Row>();
         for (var partition : topic.partitions()) {
             int index = partition.partitionIndex();
@@ -112,6 +115,17 @@ final class TopicDescribe extends AdminCommand {
         return ExitCode.OK;
     }
 
+    /// Null if the user may not describe the cluster.
+    private @Nullable List<ReplicaMove> findMoves(Collection<TopicPartition> partitions) throws Exception {
+        try {
+            return ReplicaMove.among(kafka(), partitions);
+        } catch (ClientException e) {
+            if (!e.isMissingRight()) throw e;
+            noteWithCommand("moves of partitions are unknown without the permission to describe the cluster");
+            return null;
+        }
+    }
+
     /// Whether records are deleted only when they are consumed.
     private static boolean isUnlimited(List<Setting> settings) {
         return Setting.valueIn(settings, TopicSettings.RETENTION).startsWith("-")
@@ -128,7 +142,7 @@ final class TopicDescribe extends AdminCommand {
     private void printText(
             MetadataResponseTopic topic,
             List<Row> rows,
-            List<ReplicaMove> moves,
+            @Nullable List<ReplicaMove> moves,
             List<HeldRecords> held,
             List<Setting> configs)
             throws Exception {
@@ -156,7 +170,7 @@ final class TopicDescribe extends AdminCommand {
         }
         print(table);
         printSplits(TopicKeys.of(topic).splits());
-        if (!moves.isEmpty()) {
+        if (moves != null && !moves.isEmpty()) {
             out().println("");
             var moving = new Table("PARTITION", "ADDING", "REMOVING", "COPIED");
             for (var move : moves)
@@ -197,7 +211,7 @@ final class TopicDescribe extends AdminCommand {
     private void printJson(
             MetadataResponseTopic topic,
             List<Row> rows,
-            List<ReplicaMove> moves,
+            @Nullable List<ReplicaMove> moves,
             List<HeldRecords> held,
             List<Setting> configs,
             KeyWriters writers)
@@ -225,13 +239,15 @@ final class TopicDescribe extends AdminCommand {
                                 "latest", row.latest(),
                                 "sizeBytes", row.sizeBytes())),
                 "moves",
-                Json.array(
-                        moves,
-                        move -> Json.object(
-                                "partition", move.partition().partition(),
-                                "adding", move.adding(),
-                                "removing", move.removing(),
-                                "copiedPercent", move.copiedPercent())),
+                moves == null
+                        ? null
+                        : Json.array(
+                                moves,
+                                move -> Json.object(
+                                        "partition", move.partition().partition(),
+                                        "adding", move.adding(),
+                                        "removing", move.removing(),
+                                        "copiedPercent", move.copiedPercent())),
                 "splits",
                 writers.keys().splitsToJson(FieldNames.CAMEL_CASE),
                 "keyConflicts",

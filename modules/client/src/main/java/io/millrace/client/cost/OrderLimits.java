@@ -69,6 +69,8 @@ final class OrderLimits {
                 writers,
                 report -> report.partitioners().isEmpty());
         addWriters("producers with acks=0", writers, KeyReport::isUnacknowledged);
+        if (!writers.conflicts().isEmpty())
+            add("not kept between producers that hash keys differently, which `millrace why` names", null);
         if (writers.keys().partitions() == 1 && !writers.reports().isEmpty())
             add("unknown for producers with a partitioner of their own, which one partition does not show", null);
         return writers.isComplete();
@@ -106,6 +108,15 @@ final class OrderLimits {
                         .filter(client ->
                                 !List.of(KafkaSession.CLIENT_ID, "millrace-cli").contains(client.clientId()))
                         .map(ActiveClients::name));
+        var throttled = clients.clients().stream()
+                .filter(client -> client.names().writes().contains(read) && client.throttling() != null)
+                .map(client -> ActiveClients.name(client.identity()))
+                .toList();
+        if (!throttled.isEmpty())
+            add(
+                    "moved keys wait until throttled producers have sent their backlog: "
+                            + ActiveClients.listed(throttled),
+                    (long) throttled.size());
         return clients.gaps().isEmpty();
     }
 

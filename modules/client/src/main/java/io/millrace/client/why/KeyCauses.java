@@ -25,7 +25,9 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
             causes.add(new Cause(
                     Cause.Kind.PARTITIONER,
                     conflict.summary(),
-                    conflict.fix() + " This shows the clients:",
+                    conflict.fix()
+                            + " That moves its keys: first let groups catch up, and set the topic's partitioner if it has delays."
+                            + " This shows the clients:",
                     "millrace client list --all --topic " + Phrases.argument(topic)));
         var splits = writers.keys().splits();
         var late = splits.all().stream()
@@ -72,7 +74,7 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
                         : new Cause(
                                 Cause.Kind.OPEN_SPLIT,
                                 summary,
-                                "If this lasts, restart that producer. This ends the wait and gives up its order; unset it before the next growth:",
+                                "If this lasts, raise any quota of that producer, or let it flush and restart. This ends the wait and gives up its order; unset it before the next growth:",
                                 "millrace config set split.timeout.ms=0 --topic " + Phrases.argument(topic)));
     }
 

@@ -28,13 +28,15 @@ public record Deletion(
     /// @param ends         the end offset of each partition whose leader has told it
     /// @param readers      the groups that had members
     /// @param problem      why something may not be saved; empty if all is
+    /// @param partitioner  its setting, if the topic has declared one or has grown in key order; else empty
     public record Saved(
             long wallMs,
             long backupWallMs,
             int partitions,
             SortedMap<Integer, Long> ends,
             List<String> readers,
-            String problem) {}
+            String problem,
+            String partitioner) {}
 
     public boolean isRecent(ClusterImage image) {
         return image.remoteLogs().clock().nowMs() - clockMs < AFTERMATH_MS;
@@ -53,6 +55,7 @@ public record Deletion(
         out.map(saved.ends(), index -> out.number(index), out::number);
         out.list(saved.readers(), out::text);
         out.text(saved.problem());
+        out.text(saved.partitioner());
     }
 
     public static Deletion read(FieldReader in) {
@@ -69,6 +72,7 @@ public record Deletion(
                         in.number(),
                         in.map(in::number, in::longNumber),
                         in.list(in::text),
+                        in.text(),
                         in.text()));
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
@@ -49,7 +51,12 @@ public record SavedTopics(
                         .distinct()
                         .limit(MAX_READERS)
                         .toList(),
-                problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS)));
+                problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS)),
+                access.image()
+                        .config(ConfigResource.topic(topic.name()))
+                        .getOrDefault(
+                                TopicSettings.PARTITIONER.name(),
+                                topic.splits().isEmpty() ? "" : TopicSettings.PARTITIONER.defaultText()));
         int epoch = topic.partitions().stream()
                 .mapToInt(PartitionState::leaderEpoch)
                 .max()

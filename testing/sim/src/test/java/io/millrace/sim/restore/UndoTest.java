@@ -32,6 +32,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,6 +169,18 @@ class UndoTest {
 
         for (int index = 0; index < partitions; index++)
             assertEquals(byKey(inPartition(written, index, partitions)), byKey(shop.site.read("t", index)));
+    }
+
+    @Test
+    void clientsCreateADeletedTopicWithThePartitionsToWhichItHadGrown() {
+        var shop = new Shop(1, 2);
+        shop.site.growInOrder("t", 4);
+        shop.delete();
+
+        MetadataResponseData response = shop.site.send(
+                1, new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName("t"))), 12);
+
+        assertEquals(4, response.topics().find("t").partitions().size());
     }
 
     @Test
