@@ -266,13 +266,13 @@ public final class TopicSettings {
             .doc("Whether every key stays in order when partitions are added, also by Kafka's tools.");
 
     public static final ConfigKey<Duration> SPLIT_QUIET = ConfigKey.ofMillis("split.quiet.ms", Duration.ofSeconds(2))
-            .allow(v -> v.toMillis() >= 100 && v.toDays() < 1, "at least 100 milliseconds, and less than a day")
+            .allow(v -> v.toMillis() >= 100 && v.toMillis() <= 86_400_000, "between 100 and 86400000 milliseconds")
             .doc("After a growth in key order, groups wait until an old partition has got no moved key for this long."
                     + " It must exceed linger.ms and the retry backoff of producers.");
 
     public static final ConfigKey<Duration> SPLIT_TIMEOUT = ConfigKey.ofMillis(
                     "split.timeout.ms", Duration.ofMinutes(10))
-            .allow(v -> !v.isNegative() && v.toDays() < 365, "0 or more milliseconds, and less than a year")
+            .allow(v -> !v.isNegative() && v.toMillis() <= 604_800_000, "between 0 and 604800000 milliseconds")
             .doc("For how long after a growth in key order producers may use the old number of partitions. Later they"
                     + " are only reported, and hold up no group. It should cover their metadata.max.age.ms.");
 

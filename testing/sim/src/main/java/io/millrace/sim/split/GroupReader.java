@@ -30,7 +30,6 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import picocli.CommandLine.Spec;
 
 /// A `read_committed` consumer with either group protocol. It commits the offset after its last record.
 final class GroupReader extends Reader {

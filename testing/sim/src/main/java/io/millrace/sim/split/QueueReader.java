@@ -13,7 +13,6 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import picocli.CommandLine.Spec;
 
 /// A worker of a queue with order by key. Each fetch has a share session of its own.
 final class QueueReader extends Reader {
