@@ -170,6 +170,7 @@ acls: [{user: acme, allow: tenant, resource: acme.}, {user: acme, allow: [read, 
                         .exits(0)
                         .lines());
         run("export", "--owner", "secret", "--only", "topics").exits(4);
+        assertTrue(run("topic", "describe", "prices", "--json").exits(0).out().contains("\"moves\":null"));
         assertRefused("owner: acme\ntopics: [{name: acme.new}, {name: prices}]", "alter-configs");
         apply("owner: acme\nqueues: [{name: acme.jobs}]").exits(0);
         assertTrue(broker.run("queue describe acme.jobs").contains("owner"));

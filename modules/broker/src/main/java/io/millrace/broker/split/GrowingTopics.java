@@ -3,7 +3,6 @@ package io.millrace.broker.split;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ImageDelta;
-import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
@@ -24,10 +23,10 @@ final class GrowingTopics {
 
     private static final long TICK_NS = Duration.ofMillis(100).toNanos();
 
-    /// A producer waits for `request.timeout.ms` before it repeats a batch that a failed leader has not answered.
+    /// A producer waits for `request.timeout.ms` before it repeats a batch, or a request for metadata, that a
+    /// failed
+    /// broker has not answered.
     private static final long RETRY_WINDOW_NS = Duration.ofSeconds(35).toNanos();
-
-    private record FailedLeader(int node, long sinceNs) {}
 
     private final Shard shard;
     private final SplitRuntime runtime;
@@ -35,8 +34,8 @@ final class GrowingTopics {
     private final Map<Uuid, Announcement> growing = new LinkedHashMap<>();
     private final Map<PartitionId, SplitLeader> leaders = new LinkedHashMap<>();
 
-    /// Of the partitions that this node has taken over within [#RETRY_WINDOW_NS], also if their topic grows later.
-    private final Map<PartitionId, FailedLeader> failedLeaders = new LinkedHashMap<>();
+    /// When brokers were fenced without a shutdown, by id, until they are back.
+    private final Map<Integer, Long> failedNs = new LinkedHashMap<>();
 
     private boolean isTicking;
 
@@ -53,14 +52,8 @@ final class GrowingTopics {
             boolean hasGrown =
                     topic.partitions().size() > change.before().partitions().size();
             if (topic.splits().isGrowing() && (hasGrown || !growing.containsKey(topic.id()))) onGrown(topic);
-
-            if (delta.nodesChanged())
-                for (int index : change.partitions()) {
-                    var id = new PartitionId(topic.id(), index);
-                    before.partition(id).ifPresent(state -> onLeaderChange(id, state.leader()));
-                }
         }
-        if (delta.nodesChanged()) failedLeaders.values().removeIf(failed -> !mayHaveBatches(failed));
+        if (delta.nodesChanged()) noteFailures(before);
     }
 
     /// Completes when clients may get the metadata of the topics that `isWanted`.
@@ -130,9 +123,9 @@ final class GrowingTopics {
         boolean isOverdue = announcement.ageNs()
                 >= settings.get(TopicSettings.SPLIT_TIMEOUT).toNanos();
         for (var id : ledParents(topic)) {
-            var failed = failedLeaders.get(id);
+
             leader(id).onTick(TICK_NS, quietTime, isOverdue);
-            if (failed != null && mayHaveBatches(failed)) leader(id).hold(TICK_NS);
+            if (awaitsRetries()) leader(id).hold(TICK_NS);
         }
     }
 
@@ -171,13 +164,18 @@ final class GrowingTopics {
         return !shard.image().isCopy(topic);
     }
 
-    private void onLeaderChange(PartitionId id, int formerLeader) {
-        var failed = new FailedLeader(formerLeader, runtime.node().clock().monotonicNs());
-        if (leads(id) && mayHaveBatches(failed)) failedLeaders.put(id, failed);
+    private void noteFailures(ClusterImage before) {
+        for (var broker : shard.image().brokers()) {
+            if (!broker.isFenced()) failedNs.remove(broker.id());
+            else if (before.node(broker.id())
+                    .filter(was -> was.isActive() || (was.isDemoted() && !was.isFenced()))
+                    .isPresent())
+                failedNs.put(broker.id(), runtime.node().clock().monotonicNs());
+        }
     }
 
-    private boolean mayHaveBatches(FailedLeader failed) {
-        return runtime.node().clock().monotonicNs() - failed.sinceNs() < RETRY_WINDOW_NS
-                && shard.image().node(failed.node()).filter(Node::isFenced).isPresent();
+    private boolean awaitsRetries() {
+        long nowNs = runtime.node().clock().monotonicNs();
+        return failedNs.values().stream().anyMatch(sinceNs -> nowNs - sinceNs < RETRY_WINDOW_NS);
     }
 }

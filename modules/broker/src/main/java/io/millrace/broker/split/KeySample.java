@@ -94,7 +94,9 @@ final class KeySample {
         int likeliest = likeliest();
         int count = likeliest < 0 ? layout.count() : scan.lowestCounts[likeliest];
         if (count < layout.count()) movedKeyNs = nowNs;
-        return new Placement(count, scan.misplaced);
+        // a client with another partitioner hits the parent of a key only by chance
+        boolean isDeclared = likeliest >= 0 && candidates.get(likeliest) == layout.declared();
+        return new Placement(count, isDeclared ? scan.misplaced : scan.movedOrMisplaced);
     }
 
     /// Whether the producer had used more than `count` partitions before it made this batch. A node that was cut
@@ -149,6 +151,7 @@ final class KeySample {
         private final KeyLayout layout;
         private final int[] lowestCounts = new int[runs.length];
         private AppendResult.@Nullable RecordError misplaced;
+        private AppendResult.@Nullable RecordError movedOrMisplaced;
 
         Scan(int partition, KeyLayout layout) {
             this.partition = partition;
@@ -165,20 +168,25 @@ final class KeySample {
                 runs[i] = count == KeyLayout.MISPLACED ? 0 : runs[i] + 1;
                 if (count != KeyLayout.MISPLACED) explained[i]++;
                 if (count != KeyLayout.MISPLACED) lowestCounts[i] = Math.min(lowestCounts[i], count);
-                if (layout.isEnforced()
-                        && candidates.get(i) == layout.declared()
-                        && misplaced == null
-                        && !layout.accepts(count, partition))
-                    misplaced = new AppendResult.RecordError(index, reason(candidates.get(i), hash));
+                if (!layout.isEnforced() || candidates.get(i) != layout.declared() || count == layout.count()) continue;
+                if (movedOrMisplaced == null) movedOrMisplaced = error(index, candidates.get(i), hash);
+                if (misplaced == null && !layout.accepts(count, partition))
+                    misplaced = error(index, candidates.get(i), hash);
             }
             return index < SAMPLED_KEYS || layout.checksEveryKey();
         }
 
-        private String reason(Partitioner declared, long hash) {
-            return ("topic %1$s enforces the partitioner %2$s, which puts this key into partition %3$d of %4$d, not"
-                            + " %5$d; `millrace topic describe %1$s` names the setting for this client")
-                    .formatted(
-                            layout.topic().name(), declared.label(), hash % layout.count(), layout.count(), partition);
+        private AppendResult.RecordError error(int index, Partitioner declared, long hash) {
+            var reason =
+                    ("topic %1$s enforces the partitioner %2$s, which puts this key into partition %3$d of %4$d, not"
+                                    + " %5$d; `millrace topic describe %1$s` names the setting for this client")
+                            .formatted(
+                                    layout.topic().name(),
+                                    declared.label(),
+                                    hash % layout.count(),
+                                    layout.count(),
+                                    partition);
+            return new AppendResult.RecordError(index, reason);
         }
     }
 }

@@ -155,6 +155,7 @@ final class TopicDescribe extends AdminCommand {
                 .filter(entry -> entry.name().equals(ViewSettings.SOURCE.name()))
                 .findFirst();
         if (source.isPresent()) out().println("view of     " + source.get().value());
+        else if (rows.stream().allMatch(row -> row.sizeBytes() == null)) out().println("size        unknown");
         else out().println("size        " + ByteSizeFormat.format(totalBytes(rows)));
         out().println("");
         var table = new Table("PARTITION", "LEADER", "REPLICAS", "IN-SYNC", "EARLIEST", "LATEST", "SIZE");

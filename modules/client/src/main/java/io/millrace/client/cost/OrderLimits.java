@@ -73,6 +73,11 @@ final class OrderLimits {
             add("not kept between producers that hash keys differently, which `millrace why` names", null);
         if (writers.keys().partitions() == 1 && !writers.reports().isEmpty())
             add("unknown for producers with a partitioner of their own, which one partition does not show", null);
+        if (writers.keys().partitions() == 1 && writers.keys().declared() != null)
+            add(
+                    "with partitioner.enforce, producers that do not use %s fail from now on"
+                            .formatted(writers.keys().partitioner().label()),
+                    null);
         return writers.isComplete();
     }
 

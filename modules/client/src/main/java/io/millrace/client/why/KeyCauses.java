@@ -69,7 +69,7 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
                         ? new Cause(
                                 Cause.Kind.OPEN_SPLIT,
                                 summary,
-                                "A writable leader seals it after split.quiet.ms without a moved key, or 35 seconds after a failover. This shows the splits:",
+                                "A writable leader seals it after split.quiet.ms without a moved key, or 35 seconds after a broker has failed. This shows the splits:",
                                 describeCommand())
                         : new Cause(
                                 Cause.Kind.OPEN_SPLIT,

@@ -241,7 +241,8 @@ record MemberCauses(
                         .formatted(split.parent(), split.offset());
         var advice = split.isOpen()
                 ? "That usually takes seconds; `millrace why %s` names the producers.".formatted(argument(topic))
-                : "Let it catch up and commit; a group that never commits waits for ever.";
+                : "Let it catch up and commit; a group that never commits waits for ever. If it began at the end and has"
+                        + " nothing to commit, start it again with a client.id of its own.";
         return new Cause(
                 Cause.Kind.SPLIT_WAIT,
                 summary + reason,

@@ -17,6 +17,8 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The producers' side of a growth from one partition to two.
 class SplitSealingTest {
@@ -121,7 +123,8 @@ class SplitSealingTest {
     void anEnforcedPartitionerAcceptsMovedKeysUntilTheSplitIsFinal() {
         var site = grown(1, "partitioner.enforce=true", "split.timeout.ms=5000");
         assertEquals(Errors.INVALID_RECORD, site.tryWrite("t", 1, MOVED, STAYING));
-        assertEquals(Errors.NONE, site.tryWrite("t", 0, MOVED));
+        assertEquals(Errors.NONE, sendOnce(client(site, "apache-kafka-java"), 1, MOVED));
+        assertEquals(Errors.INVALID_RECORD, site.tryWrite("t", 0, MOVED), "this client has shown another partitioner");
         sites.until("the split is final", () -> split(site).isFinal());
 
         assertEquals(Errors.INVALID_RECORD, site.tryWrite("t", 0, MOVED));
@@ -139,11 +142,12 @@ class SplitSealingTest {
         assertEquals(1, split(site).lateBatches());
     }
 
-    @Test
-    void aNewLeaderWaitsForTheBatchesOfAFailedLeader() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aSplitWaitsForTheRequestsThatAFailedBrokerHad(int replica) {
         var site = grown(3);
         assertEquals(site.partition("t", 0).leader(), site.partition("t", 1).leader());
-        site.kill(site.partition("t", 0).leader());
+        site.kill(site.partition("t", 0).replicas().get(replica));
         sites.runFor(30_000);
 
         assertTrue(split(site).isOpen());
