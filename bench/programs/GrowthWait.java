@@ -49,7 +49,9 @@ class GrowthWait {
             System.out.printf("%d ms%n", waitsMs.getLast());
         }
         waitsMs.sort(null);
-        System.out.printf("%d rounds: p50 %d ms, longest %d ms%n", waitsMs.size(), waitsMs.get(waitsMs.size() / 2), waitsMs.getLast());
+        System.out.printf(
+                "%d rounds: p50 %d ms, longest %d ms%n",
+                waitsMs.size(), waitsMs.get(waitsMs.size() / 2), waitsMs.getLast());
     }
 
     private long measure(String bootstrap, String protocol) throws Exception {
@@ -61,8 +63,11 @@ class GrowthWait {
             for (int i = 0; i < MEMBERS; i++) clients.add(threads.submit(() -> read(bootstrap, protocol)));
             try {
                 Thread.sleep(SETTLE_MS + ThreadLocalRandom.current().nextLong(HEARTBEAT_MS));
-                admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2 * PARTITIONS))).all().get();
-                while (readChildren.size() < PARTITIONS && clients.stream().noneMatch(Future::isDone)) Thread.sleep(100);
+                admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2 * PARTITIONS)))
+                        .all()
+                        .get();
+                while (readChildren.size() < PARTITIONS && clients.stream().noneMatch(Future::isDone))
+                    Thread.sleep(100);
             } finally {
                 isStopped = true;
             }
@@ -83,7 +88,15 @@ class GrowthWait {
     }
 
     private void read(String bootstrap, String protocol) {
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", topic, "group.protocol", protocol, "auto.commit.interval.ms", 1_000);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                bootstrap,
+                "group.id",
+                topic,
+                "group.protocol",
+                protocol,
+                "auto.commit.interval.ms",
+                1_000);
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(topic));
             while (!isStopped)

@@ -24,8 +24,7 @@ final class GrowingTopics {
     private static final long TICK_NS = Duration.ofMillis(100).toNanos();
 
     /// A producer waits for `request.timeout.ms` before it repeats a batch, or a request for metadata, that a
-    /// failed
-    /// broker has not answered.
+    /// failed broker has not answered.
     private static final long RETRY_WINDOW_NS = Duration.ofSeconds(35).toNanos();
 
     private final Shard shard;

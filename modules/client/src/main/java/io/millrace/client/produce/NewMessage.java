@@ -24,8 +24,7 @@ public record NewMessage(
         @Nullable Long timestamp) {
 
     /// Lets the cancellations among the messages of a request apply wherever the usual clients put their keys. Not
-    /// if
-    /// the sender chooses a partition or a scope itself.
+    /// if the sender chooses a partition or a scope itself.
     public static List<NewMessage> cancellingByKey(List<NewMessage> messages) {
         if (messages.stream().anyMatch(message -> message.partition() != null)) return messages;
         return messages.stream().map(NewMessage::withScope).toList();
