@@ -144,11 +144,14 @@ final class CheckedProduce {
     private void askToRefresh(TopicWriter writer, KeyLayout layout, int partition, int count) {
         var growing = runtime.growing(context.shard());
         var topic = layout.topic();
+        // the client has missed an earlier growth, however new the latest is
+        boolean isLate =
+                topic.splits().find(partition, count).filter(Split::isOpen).isEmpty();
         if (user.library().refreshesOnDisconnect()) {
-            if (growing.isKnownFor(topic.id(), REMINDER_DELAY_NS))
+            if (isLate || growing.isKnownFor(topic.id(), REMINDER_DELAY_NS))
                 runtime.users(context.shard()).remind(context, topic);
         } else if (user.library() != ClientLibrary.OLD_KAFKA_PYTHON
-                && growing.isKnownFor(topic.id(), REFUSAL_DELAY_NS)) {
+                && (isLate || growing.isKnownFor(topic.id(), REFUSAL_DELAY_NS))) {
             // KafkaJS would drop the records that it then has for a broker that has responded already
             boolean isSafe = user.library() != ClientLibrary.UNNAMED || layout.hasOneLeader(partition, count);
             needsRefresh |= isSafe && writer.takeRefusal();

@@ -47,8 +47,13 @@ public final class ProducerSession {
 
     /// The next batch for a partition. Sending it twice is a retry.
     public ByteBuffer nextBatch(SiteClient client, String topic, int partition, String... records) {
+        return nextBatchAt(client.kafka.wallMs(), client, topic, partition, records);
+    }
+
+    /// The same for records that were made earlier.
+    public ByteBuffer nextBatchAt(long timestampMs, SiteClient client, String topic, int partition, String... records) {
         int sequence = sequences.merge(topic + "-" + partition, records.length, Integer::sum) - records.length;
-        var batch = client.batch(records).producer(id, epoch, sequence);
+        var batch = client.batchAt(timestampMs, records).producer(id, epoch, sequence);
         return (transactionalId == null ? batch : batch.transactional()).build();
     }
 

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
@@ -48,6 +49,9 @@ final class KeyedProducer {
 
     /// A partition has an entry while a batch is in flight.
     private final Map<Integer, List<String>> queues = new TreeMap<>();
+
+    /// When the first record in each queue was made.
+    private final Map<Integer, Long> timestampsMs = new TreeMap<>();
 
     private int sent;
     private boolean isStopping;
@@ -104,6 +108,7 @@ final class KeyedProducer {
         int partition = partitionOf(record);
         boolean isIdle = !queues.containsKey(partition);
         queues.computeIfAbsent(partition, _ -> new ArrayList<>()).add(record);
+        timestampsMs.putIfAbsent(partition, client.kafka.wallMs());
         if (isIdle) drain(session, partition);
     }
 
@@ -111,7 +116,9 @@ final class KeyedProducer {
         var records = queues.remove(partition);
         if (records == null || records.isEmpty()) return;
         queues.put(partition, new ArrayList<>());
-        var batch = session.nextBatch(client, SplitSimulation.TOPIC, partition, records.toArray(String[]::new));
+        long timestampMs = Objects.requireNonNull(timestampsMs.remove(partition));
+        var batch = session.nextBatchAt(
+                timestampMs, client, SplitSimulation.TOPIC, partition, records.toArray(String[]::new));
         send(() -> partition, batch, records, () -> drain(session, partition));
     }
 

@@ -94,6 +94,15 @@ class SplitSealingTest {
     }
 
     @Test
+    void aClientThatHasMissedAGrowthIsRefusedRightAfterTheNext() {
+        var site = grown(1);
+        sealed(site);
+        site.growInOrder("t", 4);
+
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, sendOnce(client(site, ""), 1, MOVED));
+    }
+
+    @Test
     void noBatchOvertakesTheRetryOfARefusedBatch() {
         var site = grown(1);
         sites.runFor(1_500);
