@@ -55,10 +55,10 @@ record MetadataGate(SplitRuntime runtime, ApiHandler<MetadataRequestData, Metada
         return retried;
     }
 
-    /// If the quorum has certainly stopped, readers need the metadata that there is.
+    /// Also if the quorum has stopped: this node may have fallen behind before that.
     private boolean mayHaveMissedGrowth(Shard shard, Set<Uuid> topics) {
         var image = shard.image();
-        if (runtime.node().peers().mayAcknowledge(image.index()) || shard.isLost(shard.nodeId())) return false;
+        if (runtime.node().peers().mayAcknowledge(image.index())) return false;
         return topics.stream()
                 .flatMap(id -> image.topic(id).stream())
                 .anyMatch(topic -> !topic.splits().isEmpty()

@@ -175,6 +175,12 @@ class SplitSealingTest {
 
         assertFalse(askThirdNode(site, "t").isOk());
         assertTrue(askThirdNode(site, "plain").isOk());
+
+        site.kill(1);
+        site.kill(2);
+        sites.heal();
+        sites.runFor(5_000);
+        assertFalse(askThirdNode(site, "t").isOk());
     }
 
     private Outcome<MetadataResponseData> askThirdNode(TestSite site, String topic) {
