@@ -2,6 +2,7 @@ package io.millrace.broker.split;
 
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Promise;
+import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
@@ -13,8 +14,9 @@ import java.util.Set;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Holds back the news of a growth until every broker that is not fenced has it. Otherwise a producer could get
-/// the new number of partitions from one node, and then the old number from another. Belongs to one event loop.
+/// Holds back the news of a growth until every broker has it, or answers no producer. Otherwise a producer could
+/// get the new number of partitions from one node, and then the old number from another. Belongs to one event
+/// loop.
 final class Announcement {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -69,9 +71,12 @@ final class Announcement {
         });
     }
 
+    /// A broker that was just fenced answers clients until its last contact with the quorum is old.
     private List<Integer> uninformed(Shard shard) {
+        boolean awaitsFenced = ageNs <= Quorum.CONTACT_TIMEOUT.toNanos();
         return shard.image().nodes().stream()
-                .filter(node -> node.roles().isBroker() && !node.isFenced() && !informed.contains(node.id()))
+                .filter(node ->
+                        node.roles().isBroker() && (awaitsFenced || !node.isFenced()) && !informed.contains(node.id()))
                 .map(Node::id)
                 .toList();
     }
