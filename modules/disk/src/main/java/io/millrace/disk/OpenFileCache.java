@@ -34,10 +34,9 @@ public final class OpenFileCache {
     }
 
     private void touch(SequencedSet<Entry> entries, Entry owner) {
-        if (!entries.isEmpty() && entries.getLast().equals(owner)) return;
-        boolean isNew = !entries.remove(owner);
+        int oldSize = entries.size();
         entries.addLast(owner);
-        if (!isNew) return;
+        if (entries.size() == oldSize) return;
         int maxFiles = limit.maxCachedFilesPerLoop();
         while (closedSegments.size() + activeSegments.size() > maxFiles) evictOne(owner);
     }

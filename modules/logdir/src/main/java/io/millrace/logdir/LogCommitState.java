@@ -75,7 +75,9 @@ public final class LogCommitState {
     private volatile long committedEnd;
 
     // guarded by the lock of CommitScheduler
-    private List<Extent> extents = new ArrayList<>(2);
+    /// Immutable while it is empty: a list that waits for the next append would survive garbage collections.
+    private List<Extent> extents = List.of();
+
     private Set<Path> wholeSegments = new LinkedHashSet<>();
     private long end;
     private boolean isPending;
@@ -169,6 +171,7 @@ public final class LogCommitState {
             var previous = extents.get(last);
             extents.set(last, new Extent(previous.file(), baseOffset, previous.fromBytes(), toBytes, newEnd));
         } else {
+            if (extents.isEmpty()) extents = new ArrayList<>(2);
             extents.add(new Extent(file.pin(), baseOffset, fromBytes, toBytes, newEnd));
         }
         return markPending();
@@ -189,7 +192,7 @@ public final class LogCommitState {
 
     CommitBatch takeBatch() {
         var batch = new CommitBatch(this, extents, wholeSegments.isEmpty() ? Set.of() : wholeSegments, end);
-        extents = new ArrayList<>(2);
+        extents = List.of();
         if (!wholeSegments.isEmpty()) wholeSegments = new LinkedHashSet<>();
         isPending = false;
         return batch;
