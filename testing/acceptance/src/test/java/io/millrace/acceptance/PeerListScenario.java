@@ -21,7 +21,8 @@ class PeerListScenario {
 
     @AfterEach
     void stopNodes() {
-        nodes.forEach(BrokerProcess::close);
+        // closing a node deletes its directory, in which a later node may still be writing
+        nodes.reversed().forEach(BrokerProcess::close);
     }
 
     @Test
