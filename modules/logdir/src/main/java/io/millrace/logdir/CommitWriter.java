@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import jdk.jfr.FlightRecorder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,9 @@ final class CommitWriter implements CommitScheduler.Committer {
     /// Whether the last commit is repeated because of a failure that passes. Only the first such failure is
     /// logged.
     private boolean isRetrying;
+
+    /// Of the commit in progress.
+    private @Nullable CommitEvent event;
 
     /// @param incompleteDeletions the next commit records and removes them
     CommitWriter(
@@ -86,7 +90,7 @@ final class CommitWriter implements CommitScheduler.Committer {
     private List<CommitBatch> commitPending() throws TransientDiskException {
         try (WalLock.Held _ = lock.acquire()) {
             var batches = scheduler.takePending();
-            long startNs = logDir.clock().monotonicNs();
+            long startNs = begin();
             logDir.commitPriority().onCommitStart(startNs);
             try {
                 if (logDir.health().failure() == null) commit(batches);
@@ -137,7 +141,7 @@ final class CommitWriter implements CommitScheduler.Committer {
                     || !incompleteDeletions.isEmpty()
                     || reclaimer.isUrgent()) return false;
             var batches = scheduler.takePending();
-            long startNs = logDir.clock().monotonicNs();
+            long startNs = begin();
             var file = fitsOneFrame(batches) ? writeFrame(batches) : null;
             if (file == null) {
                 scheduler.putBack(batches);
@@ -222,6 +226,12 @@ final class CommitWriter implements CommitScheduler.Committer {
         }
     }
 
+    /// Returns the time at which a commit begins.
+    private long begin() {
+        if (FlightRecorder.isInitialized()) event = new CommitEvent();
+        return logDir.clock().monotonicNs();
+    }
+
     private void fail(Exception cause) {
         logDir.health()
                 .fail(
@@ -239,6 +249,7 @@ final class CommitWriter implements CommitScheduler.Committer {
         long durationNs = logDir.clock().monotonicNs() - startNs;
         logDir.metrics().commitDuration().observeNs(durationNs);
         logDir.commitPriority().slowCommits().onCommit(durationNs);
+        if (event != null) event.finish(logDir.path(), batches);
         reclaimer.scheduleIfUseful();
         return batches;
     }

@@ -1,6 +1,8 @@
 package io.millrace.net;
 
 import java.util.concurrent.TimeUnit;
+import jdk.jfr.FlightRecorder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,7 @@ final class IterationMeter {
     private final long createdNs;
     private long lastLoggedDurationNs;
     private long lastLoggedNs;
+    private @Nullable IterationEvent event;
 
     /// @param loop  the index of the loop
     /// @param nowNs on a monotonic clock
@@ -31,11 +34,17 @@ final class IterationMeter {
         lastLoggedNs = nowNs;
     }
 
+    /// An iteration begins.
+    void onStart() {
+        if (FlightRecorder.isInitialized()) event = new IterationEvent();
+    }
+
     /// An iteration ends.
     ///
     /// @param activity of this iteration; it is forgotten
     void onEnd(long startNs, long nowNs, LongestActivity activity, ThreadTimes times) {
         activity.end(nowNs);
+        if (event != null) event.finish(activity);
         if (longest.isExceededBy(nowNs - startNs, nowNs)) measure(nowNs - startNs, nowNs, activity, times);
         activity.clear();
         times.onIterationEnd(nowNs - startNs);

@@ -118,6 +118,7 @@ final class LoopThread {
         iterationStartNs = clock.monotonicNs();
         isBusy = true;
         times.onIterationStart(iterationStartNs);
+        meter.onStart();
         loop.runOnce();
         isBusy = false;
         iterations.add(1);

@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import jdk.jfr.FlightRecorder;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -136,10 +137,14 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
                 context.version(),
                 isFromNode,
                 PrivateTag.ONLY_DUPLICATES.isIn(request));
+        var event = FlightRecorder.isInitialized() ? new ProduceEvent(context.clientId(), batches.size()) : null;
         var results = (acks < -1 || acks > 1)
                 ? Promise.completed(refuseAcks(context, batches))
                 : append(context, batches, requestOptions);
-        return results.flatMap(all -> delayIfNoSpace(context, all)).map(all -> response(context, batches, all));
+        return results.flatMap(all -> delayIfNoSpace(context, all)).map(all -> {
+            if (event != null) event.commit();
+            return response(context, batches, all);
+        });
     }
 
     private static boolean lacksMetadata(RequestContext context, ProduceRequestData request) {
