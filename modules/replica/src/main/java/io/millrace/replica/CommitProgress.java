@@ -93,8 +93,7 @@ final class CommitProgress {
 
     /// Completes the appends whose timeout has passed with `REQUEST_TIMED_OUT`.
     void expireAppends(long nowNs) {
-        highWatermark.expire(
-                nowNs, new Refused(Errors.REQUEST_TIMED_OUT, "the records were not replicated within the timeout"));
+        highWatermark.expire(nowNs);
     }
 
     /// Refuses the appends that wait for a commit, because too few replicas are in sync.

@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.model.Promise;
 import io.millrace.replica.AppendResult.Appended;
 import io.millrace.replica.AppendResult.Refused;
+import org.apache.kafka.common.protocol.Errors;
 
 /// The high watermark of a partition, and the requests that wait for it to move: produce requests to be
 /// acknowledged, and fetches.
@@ -12,6 +13,9 @@ import io.millrace.replica.AppendResult.Refused;
 /// 2. A promise of [#whenDurable] completes with its result only when its records are as durable as `acks`
 ///    requires. A refusal says that they are in the log.
 final class HighWatermark {
+
+    private static final Refused TIMED_OUT =
+            new Refused(Errors.REQUEST_TIMED_OUT, "the records were not replicated within the timeout").afterAppend();
 
     private final OffsetWaiters<AppendResult> durableWaiters;
     private final OffsetWaiters<AppendResult> commitWaiters;
@@ -68,8 +72,8 @@ final class HighWatermark {
     }
 
     /// Refuses the appends whose timeout has passed.
-    void expire(long nowNs, Refused refusal) {
-        durableWaiters.expire(nowNs, refusal.afterAppend());
-        commitWaiters.expire(nowNs, refusal.afterAppend());
+    void expire(long nowNs) {
+        durableWaiters.expire(nowNs, TIMED_OUT);
+        commitWaiters.expire(nowNs, TIMED_OUT);
     }
 }

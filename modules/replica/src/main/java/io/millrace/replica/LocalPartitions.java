@@ -86,6 +86,10 @@ final class LocalPartitions {
         return partitions;
     }
 
+    int openCount() {
+        return open.size();
+    }
+
     /// The slots of the partitions that are open.
     List<PartitionSlot> openSlots() {
         return List.copyOf(open);

@@ -7,6 +7,7 @@ import io.millrace.logdir.PartitionName;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -73,11 +74,13 @@ public final class ScrubScheduler {
         return shards.call(
                 shard,
                 firstShard,
-                target -> Promise.completed((includesDormant ? target.replicas() : target.partitions())
-                        .stream()
-                                .filter(this::isDue)
-                                .map(partition -> new Due(target, partition.id()))
-                                .toList()),
+                target -> {
+                    var due = new ArrayList<Due>();
+                    return target.scanReplicas(includesDormant, replica -> {
+                                if (isDue(replica)) due.add(new Due(target, replica.id()));
+                            })
+                            .map(_ -> due);
+                },
                 List::of);
     }
 

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -162,6 +163,14 @@ public final class Shard {
     /// Every replica that is open or dormant. For answers to requests; periodic work uses [#partitions].
     public List<Replica> replicas() {
         return replicasIn(localPartitions.slots());
+    }
+
+    /// Visits the replicas in a [SlicedScan], each as it is when its turn comes.
+    public Promise<Boolean> scanReplicas(boolean includesDormant, Consumer<Replica> visitor) {
+        return SlicedScan.run(loop, includesDormant ? localPartitions.slots() : localPartitions.openSlots(), slot -> {
+            var replica = replica(slot.id.topicId(), slot.id.index());
+            if (replica != null) visitor.accept(replica);
+        });
     }
 
     /// The same of one topic.
@@ -421,7 +430,8 @@ public final class Shard {
     /// @return whether there may be more
     public boolean flushIdleLogs() {
         if (unflushed.isEmpty()) unflushed.addAll(partitions());
-        for (int flushed = 0; flushed < MAX_FLUSHED_PER_ITERATION && !unflushed.isEmpty(); )
+        int count = Math.min(unflushed.size(), SlicedScan.sliceSize(localPartitions.openCount()));
+        for (int visited = 0, flushed = 0; visited < count && flushed < MAX_FLUSHED_PER_ITERATION; visited++)
             if (unflushed.remove().maintenance().flushIfIdle()) flushed++;
         return !unflushed.isEmpty();
     }

@@ -10,6 +10,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.record.RecordSchemas;
 import io.millrace.net.Loop;
 import io.millrace.replica.AppendResult.Refused;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -383,23 +384,32 @@ final class ShardReplication {
         lastTickNs = nowNs;
         boolean isCheckpointDue = nowNs - lastCheckpointNs >= CHECKPOINT_INTERVAL_NS;
         if (isCheckpointDue) lastCheckpointNs = nowNs;
-        var partitions = List.copyOf(replicatedPartitions);
-        for (var partition : partitions) {
-            partition.commitProgress().expireAppends(nowNs);
-            if (isCheckpointDue) partition.commitProgress().checkpoint();
-            var leader = partition.role().leaderState();
-            if (leader == null) continue;
-            isrUpdater.scheduleCheck(partition);
-            leader.forEachSilentFollower(
-                    partition.log().startOffset(),
-                    runningNs - CHECK_INTERVAL_NS,
-                    node -> notices.send(node, partition.id()));
-        }
-        // new partitions with one replica that are confirmed now; this was their last check
-        replicatedPartitions.removeIf(partition -> partition.leadership().isSingleReplica());
-        corruptReplicas.check(partitions, nowNs);
+        var corrupt = new ArrayList<Partition>();
+        var scan = SlicedScan.run(loop, List.copyOf(replicatedPartitions), partition -> {
+            if (!replicatedPartitions.contains(partition)) return;
+            check(partition, nowNs, isCheckpointDue);
+            if (partition.hasCorruptRecords()) corrupt.add(partition);
+        });
+        scan.thenAccept(_ -> {
+            corrupt.removeIf(Partition::isOffline);
+            corruptReplicas.check(corrupt, nowNs);
+        });
         fetchers.closeIdle(node -> context.peers().knowsDormancy() && isUp(node));
         isTicking = !replicatedPartitions.isEmpty();
         if (isTicking) loop.schedule(CHECK_INTERVAL_NS, this::tick);
+    }
+
+    private void check(Partition partition, long nowNs, boolean isCheckpointDue) {
+        partition.commitProgress().expireAppends(nowNs);
+        if (isCheckpointDue) partition.commitProgress().checkpoint();
+        // a new partition with one replica that is confirmed now; this is its last check
+        if (partition.leadership().isSingleReplica()) replicatedPartitions.remove(partition);
+        var leader = partition.role().leaderState();
+        if (leader == null) return;
+        isrUpdater.scheduleCheck(partition);
+        leader.forEachSilentFollower(
+                partition.log().startOffset(),
+                runningNs - CHECK_INTERVAL_NS,
+                node -> notices.send(node, partition.id()));
     }
 }

@@ -38,7 +38,6 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
-import org.apache.kafka.common.message.ProduceResponseData.NodeEndpointCollection;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponseCollection;
@@ -156,7 +155,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
     /// producer sends more immediately and would fail again, thousands of times a second. If any batch was
     /// accepted, there is no delay.
     private static Promise<List<AppendResult>> delayIfNoSpace(RequestContext context, List<AppendResult> results) {
-        boolean isRefused = !results.isEmpty() && results.stream().allMatch(ProduceHandler::isForLackOfSpace);
+        boolean isRefused = !results.isEmpty()
+                && isForLackOfSpace(results.getFirst())
+                && results.stream().allMatch(ProduceHandler::isForLackOfSpace);
         if (!isRefused || context.expectsNoResponse()) return Promise.completed(results);
         var delayed = new Promise<List<AppendResult>>();
         context.shard().loop().schedule(NO_SPACE_DELAY_NS, () -> delayed.complete(results));
@@ -349,16 +350,17 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
             }
             topicResponse(topics, batch.topic()).partitionResponses().add(partition);
         }
-        if (anyRefused && context.expectsNoResponse())
+        var response = new ProduceResponseData().setResponses(topics);
+        if (!anyRefused) return response;
+        if (context.expectsNoResponse())
             context.connection().onUnansweredRefusal("a batch sent with acks=0 was refused");
-        var leaders = new NodeEndpointCollection();
         hints.leaderEndpoints((node, endpoint) -> new NodeEndpoint()
                         .setNodeId(node.id())
                         .setHost(endpoint.host())
                         .setPort(endpoint.port())
                         .setRack(node.rack().isEmpty() ? null : node.rack()))
-                .forEach(leaders::add);
-        return new ProduceResponseData().setResponses(topics).setNodeEndpoints(leaders);
+                .forEach(response.nodeEndpoints()::add);
+        return response;
     }
 
     /// The entry of a topic, which is added if it is missing.

@@ -85,6 +85,7 @@ final class RecentProducers {
 
     /// Forgets the least recently seen producers, as long as they have expired or the budget demands it.
     void evict(long expiryNs, long nowNs) {
+        if (peakSize == 0 && evicted.isEmpty()) return;
         evicted.values().removeIf(bounds -> isIdle(bounds.maxId(), nowNs - bounds.lastSeenNs()));
         evict(oneTime, expiryNs, nowNs);
         evict(evictable, expiryNs, nowNs);

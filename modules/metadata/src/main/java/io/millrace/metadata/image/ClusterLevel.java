@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import java.util.List;
+
 /// The feature level of the cluster: which metadata records the controller may write. Nodes of an older release
 /// cannot read the records of a higher level, so a cluster stays at its level until somebody raises it.
 ///
@@ -124,6 +126,8 @@ public enum ClusterLevel {
     /// The level at which this release creates clusters, and the highest that it supports.
     public static final ClusterLevel NEWEST = SPLITS;
 
+    private static final List<ClusterLevel> ALL = List.of(values());
+
     private final short number;
 
     ClusterLevel(int number) {
@@ -144,6 +148,6 @@ public enum ClusterLevel {
     public static ClusterLevel of(int number) {
         if (number < 1 || number > NEWEST.number())
             throw UnreadableRecordException.ofNewerRelease("the cluster has feature level " + number);
-        return values()[number - 1];
+        return ALL.get(number - 1);
     }
 }

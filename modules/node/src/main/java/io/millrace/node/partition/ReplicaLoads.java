@@ -8,9 +8,12 @@ import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
 import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.quorum.BalanceContext;
 import io.millrace.replica.DormantReplica;
+import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.time.Duration;
@@ -42,15 +45,16 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
         var delayedBytes = new HashMap<Uuid, Long>();
         int[] remaining = {shards.size()};
         for (var shard : shards) {
-            Shards.execute(shard.shard, () -> {
-                var loads = shard.measure(store.get());
-                var delayed = shard.delayedBytes();
-                loop.execute(() -> {
-                    partitions.putAll(loads);
-                    delayed.forEach((topic, bytes) -> delayedBytes.merge(topic, bytes, Long::sum));
-                    if (--remaining[0] == 0) callback.accept(nodeLoad(partitions, delayedBytes));
-                });
-            });
+            var loads = new HashMap<PartitionId, PartitionLoad>();
+            var delayed = new HashMap<Uuid, Long>();
+            Runnable merge = () -> {
+                partitions.putAll(loads);
+                delayed.forEach((topic, bytes) -> delayedBytes.merge(topic, bytes, Long::sum));
+                if (--remaining[0] == 0) callback.accept(nodeLoad(partitions, delayedBytes));
+            };
+            Shards.execute(
+                    shard.shard,
+                    () -> shard.measure(store.get(), loads, delayed).thenAccept(_ -> loop.execute(merge)));
         }
     }
 
@@ -82,39 +86,39 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             this.measuredNs = clock.monotonicNs();
         }
 
-        Map<PartitionId, PartitionLoad> measure(StoreHealth store) {
+        /// Completes when it has filled `loads`, and `delayedBytes` by topic.
+        Promise<Boolean> measure(
+                StoreHealth store, Map<PartitionId, PartitionLoad> loads, Map<Uuid, Long> delayedBytes) {
+            return updateRates()
+                    .flatMap(_ -> shard.scanReplicas(true, replica -> {
+                        loads.put(replica.id(), loadOf(replica, store));
+                        if (replica instanceof Partition partition)
+                            DelayedAppends.waitingBytes(partition)
+                                    .forEach((topic, bytes) -> delayedBytes.merge(topic, bytes, Long::sum));
+                    }));
+        }
+
+        private PartitionLoad loadOf(Replica replica, StoreHealth store) {
+            var led = replica instanceof DormantReplica && replica.isLeader()
+                    ? Traffic.NONE
+                    : trafficOf(replica.id()).average();
+            var health = replica.tiers().isTiered() ? store : StoreHealth.UNKNOWN;
+            return new PartitionLoad(replica.sizeBytes(), led, !replica.takesRecords(), health);
+        }
+
+        private Promise<Boolean> updateRates() {
             long periodNs = clock.monotonicNs() - measuredNs;
-            if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
-            var loads = new HashMap<PartitionId, PartitionLoad>();
-            for (var partition : shard.replicas()) {
-                var led = partition instanceof DormantReplica && partition.isLeader()
-                        ? Traffic.NONE
-                        : trafficOf(partition.id()).average();
-                var health = partition.tiers().isTiered() ? store : StoreHealth.UNKNOWN;
-                loads.put(
-                        partition.id(),
-                        new PartitionLoad(partition.sizeBytes(), led, !partition.takesRecords(), health));
-            }
-            return loads;
-        }
-
-        Map<Uuid, Long> delayedBytes() {
-            var byTopic = new HashMap<Uuid, Long>();
-            for (var partition : shard.partitions())
-                DelayedAppends.waitingBytes(partition)
-                        .forEach((topic, bytes) -> byTopic.merge(topic, bytes, Long::sum));
-            return byTopic;
-        }
-
-        private void updateRates(long periodNs) {
+            if (periodNs < MIN_PERIOD_NS) return Promise.completed(true);
+            measuredNs += periodNs;
             var updated = new HashMap<PartitionId, LeaderTraffic>();
-            for (var partition : shard.partitions()) {
+            var scan = shard.scanReplicas(false, replica -> {
+                if (!(replica instanceof Partition partition)) return;
                 var metrics = partition.metrics();
                 var now = new LeaderTraffic.Counters(metrics.trafficBytes(), metrics.requests(), partition.isLeader());
                 updated.put(partition.id(), trafficOf(partition.id()).after(now, periodNs));
-            }
-            measuredNs += periodNs;
-            traffic = updated;
+            });
+            scan.thenAccept(_ -> traffic = updated);
+            return scan;
         }
 
         private LeaderTraffic trafficOf(PartitionId partition) {
