@@ -1,6 +1,7 @@
 package io.millrace.log.index;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The positions of the last batches of the active segment, so that consumers at the end of the log need no
@@ -8,72 +9,60 @@ import org.jspecify.annotations.Nullable;
 public final class RecentBatches {
 
     static final int MAX_BATCHES = 256;
-    private static final int INITIAL_CAPACITY = 8;
 
-    private long[] baseOffsets = new long[0];
-    private long[] endOffsets = new long[0];
-    private int[] positions = new int[0];
-    private int[] sizes = new int[0];
+    /// The ring grows by small chunks. Thousands of partitions would double their arrays at about the same time,
+    /// and one garbage collection would copy megabytes.
+    private static final int CHUNK_BATCHES = 8;
+
+    // The numbers of a batch. The last has the position in its upper half, and the size in the lower.
+    private static final int BASE_OFFSET = 0;
+    private static final int END_OFFSET = 1;
+    private static final int BYTES = 2;
+    private static final int BATCH_FIELDS = 3;
+
+    private final List<long[]> chunks = new ArrayList<>();
     private int next;
     private int count;
 
     public void add(long baseOffset, long endOffset, int positionBytes, int sizeBytes) {
-        if (count == baseOffsets.length && count < MAX_BATCHES) grow();
-        baseOffsets[next] = baseOffset;
-        endOffsets[next] = endOffset;
-        positions[next] = positionBytes;
-        sizes[next] = sizeBytes;
-        next = (next + 1) & (baseOffsets.length - 1);
-        if (count < baseOffsets.length) count++;
+        if (next == chunks.size() * CHUNK_BATCHES) chunks.add(new long[CHUNK_BATCHES * BATCH_FIELDS]);
+        var chunk = chunks.get(next / CHUNK_BATCHES);
+        int start = (next % CHUNK_BATCHES) * BATCH_FIELDS;
+        chunk[start + BASE_OFFSET] = baseOffset;
+        chunk[start + END_OFFSET] = endOffset;
+        chunk[start + BYTES] = ((long) positionBytes << Integer.SIZE) | sizeBytes;
+        next = (next + 1) % MAX_BATCHES;
+        if (count < MAX_BATCHES) count++;
     }
 
     public void clear() {
+        chunks.clear();
         next = 0;
         count = 0;
     }
 
     /// The first batch that ends after `offset`; null when that may be older than all known batches.
     public @Nullable BatchPosition find(long offset) {
-        if (count == 0 || offset < baseOffsets[slot(0)]) return null;
+        if (count == 0 || offset < get(0, BASE_OFFSET)) return null;
         int low = 0;
         int high = count - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (endOffsets[slot(middle)] > offset) {
+            if (get(middle, END_OFFSET) > offset) {
                 high = middle;
             } else {
                 low = middle + 1;
             }
         }
-        int slot = slot(low);
-        if (endOffsets[slot] <= offset) return null;
-        return new BatchPosition(baseOffsets[slot], endOffsets[slot], positions[slot], sizes[slot]);
+        if (get(low, END_OFFSET) <= offset) return null;
+        long bytes = get(low, BYTES);
+        return new BatchPosition(
+                get(low, BASE_OFFSET), get(low, END_OFFSET), (int) (bytes >> Integer.SIZE), (int) bytes);
     }
 
-    private int slot(int index) {
-        return (next - count + index) & (baseOffsets.length - 1);
-    }
-
-    /// Only called when the ring is full, so that the oldest entry is at `next`.
-    private void grow() {
-        int length = Math.max(INITIAL_CAPACITY, baseOffsets.length * 2);
-        int oldest = next;
-        next = count;
-        baseOffsets = unrolled(baseOffsets, oldest, length);
-        endOffsets = unrolled(endOffsets, oldest, length);
-        positions = unrolled(positions, oldest, length);
-        sizes = unrolled(sizes, oldest, length);
-    }
-
-    private static long[] unrolled(long[] ring, int oldest, int length) {
-        var longer = Arrays.copyOfRange(ring, oldest, oldest + length);
-        System.arraycopy(ring, 0, longer, ring.length - oldest, oldest);
-        return longer;
-    }
-
-    private static int[] unrolled(int[] ring, int oldest, int length) {
-        var longer = Arrays.copyOfRange(ring, oldest, oldest + length);
-        System.arraycopy(ring, 0, longer, ring.length - oldest, oldest);
-        return longer;
+    /// A number of a batch; the oldest batch has the index 0.
+    private long get(int index, int field) {
+        int slot = Math.floorMod(next - count + index, MAX_BATCHES);
+        return chunks.get(slot / CHUNK_BATCHES)[(slot % CHUNK_BATCHES) * BATCH_FIELDS + field];
     }
 }

@@ -1,0 +1,41 @@
+package io.millrace.log.index;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import org.junit.jupiter.api.Test;
+
+class RecentBatchesTest {
+
+    private final RecentBatches batches = new RecentBatches();
+
+    @Test
+    void exactlyTheLastBatchesAreFound() {
+        for (int newest = 0; newest < 2 * RecentBatches.MAX_BATCHES; newest++) {
+            add(newest);
+            for (int i = 0; i <= newest + 1; i++) {
+                boolean isKnown = i <= newest && newest - i < RecentBatches.MAX_BATCHES;
+                assertEquals(
+                        isKnown ? new BatchPosition(2L * i, 2L * i + 2, 100 * i, 100) : null, batches.find(2L * i + 1));
+            }
+        }
+    }
+
+    @Test
+    void noAppendAllocatesMuch() {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        add(0);
+        for (int i = 1; i < 2 * RecentBatches.MAX_BATCHES; i++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            add(i);
+            long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            assertTrue(allocated < 2_000, "batch " + i + " allocated " + allocated + " bytes");
+        }
+    }
+
+    private void add(int index) {
+        batches.add(2L * index, 2L * index + 2, 100 * index, 100);
+    }
+}
