@@ -26,27 +26,38 @@ class Target(NamedTuple):
     directory: str
     product: str = "millrace"
     settings: tuple[str, ...] = ()
+    tls: bool = False
+
+    def encrypted(self):
+        """With TLS between the brokers, which Millrace always has."""
+        if self.product == "millrace":
+            return self
+        return self._replace(tls=True, settings=(
+            *self.settings, "inter.broker.listener.name=SSL", f"ssl.truststore.location={KEYSTORE}",
+            f"ssl.truststore.password={KEYSTORE_PASSWORD}"))
 
 
 KAFKA = Target("Kafka", "target-kafka", "kafka")
 KAFKA_SYNCED = Target("Kafka, syncing", "target-kafka", "kafka", ("log.flush.interval.messages=1",))
 MILLRACE = Target("Millrace", "target")
 UNSYNCED = Target("Millrace, no sync", "target", settings=("log.durability=page-cache",))
-COMPARED = [KAFKA, KAFKA_SYNCED, MILLRACE]
+COMPARED = [KAFKA_SYNCED, MILLRACE, KAFKA, UNSYNCED]  # both syncing, then neither
 
 
 class Cluster:
     """One node or three. Entering it starts them on empty storage; leaving it stops them and deletes their data."""
 
-    def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT, gc_log=False, sick_disks=""):
+    def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT, gc_log=False, sick_disks="",
+                 directory=tools.SCRATCH):
         """`settings` are `name=value` and apply only to Millrace."""
         self.options, self.target, self.nodes, self.settings, self.port = options, target, nodes, settings, port
-        self.state = tools.SCRATCH / f"state-{port}"
+        self.state = directory / f"state-{port}"
         self.pids, self.addresses, self.topic_numbers = [], [], itertools.count()
         applied = (*settings, *options.millrace_settings) if target.product == "millrace" else ()
         self.environment = dict(os.environ, BENCH_STATE=str(self.state), BENCH_PORT=str(port),
                                 BENCH_SETTINGS=" ".join((*target.settings, *applied)),
-                                BENCH_KEYSTORE=_new_keystore() if tls else "", BENCH_SICK_DISKS=str(sick_disks))
+                                BENCH_KEYSTORE=_new_keystore() if tls or target.tls else "",
+                                BENCH_SICK_DISKS=str(sick_disks))
         if gc_log:
             self.environment["JDK_JAVA_OPTIONS"] = f"-Xlog:async -Xlog:gc,gc+phases:file={self.state}/gc-%p.txt"
 

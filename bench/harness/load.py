@@ -16,13 +16,12 @@ from .results import OVERLOADED
 from .system import CpuWindow, Failed
 
 KIB = 1024
-RECORDS_IN_64_KIB = 63
+RECORDS_IN_16_KIB, RECORDS_IN_64_KIB = 15, 63
 ALL = -1  # acks
 DISTURBED_CORES = 0.35  # other processes that use more than this make throughput and latency unreliable
 QUIET_WAIT_S = 10
 LEADER_MOVE_RETRIES = 3
 NO_LATENCY = {"ack_p50_ms": OVERLOADED, "ack_p99_ms": OVERLOADED}
-WARM_UP_PASSES_PER_NODE = 2
 
 
 def undisturbed(cluster, run):
@@ -44,19 +43,24 @@ def on_new_topic(cluster, partitions, load, settings=None, **arguments):
 
 def wait_until_quiet(cluster):
     if not cluster.options.quick:
-        system.wait_until_quiet(QUIET_WAIT_S)
+        system.wait_until_quiet(cluster.options.seconds(QUIET_WAIT_S))
 
 
 def warm_up(cluster):
-    """Runs each kind of load, so that the brokers' JIT has compiled their code: for about a minute for each node.
-    Kafka does not sync meanwhile, because it would get through too few requests."""
-    for _ in range(cluster.options.count(WARM_UP_PASSES_PER_NODE * cluster.nodes)):
+    """Runs each kind of load in turn, so that the brokers' JIT has compiled their code. Kafka does not sync meanwhile,
+    because it would get through too few requests."""
+    loads = (lambda: unless_overloaded(lambda: paced(cluster, topic, conns=2, rate=500, seconds=8, consume=True)),
+             lambda: produce(cluster, topic, conns=4, window=8, records=15, acks=ALL, requests=20_000, seconds=4),
+             lambda: produce(cluster, topic, conns=8, window=16, size=100, acks=ALL, seconds=5),
+             lambda: produce(cluster, topic, conns=2, window=1, acks=ALL, seconds=10),
+             lambda: fetch(cluster, topic, conns=4, seconds=1))
+    warm_up_s = cluster.options.warm_up_s * cluster.nodes
+    deadline = time.monotonic() + (min(warm_up_s, len(loads)) if cluster.options.quick else warm_up_s)
+    while time.monotonic() < deadline:
         with cluster.topic(12, {"flush.messages": 2**63 - 1}) as topic:
-            unless_overloaded(lambda: paced(cluster, topic, conns=2, rate=500, seconds=8, consume=True))
-            produce(cluster, topic, conns=4, window=8, records=15, acks=ALL, requests=20_000, seconds=4)
-            produce(cluster, topic, conns=2, window=1, acks=ALL, seconds=10)
-            produce(cluster, topic, conns=8, window=16, size=100, acks=ALL, seconds=5)
-            fetch(cluster, topic, conns=4, seconds=1)
+            for run in loads:
+                if time.monotonic() < deadline:
+                    run()
 
 
 # ---- rawload; the keyword arguments are its options
@@ -77,8 +81,9 @@ def fill(cluster, topic, gigabytes, **arguments):
 
 def paced(cluster, topic, seconds, warmup=2, acks=ALL, **arguments):
     """Sends `rate` requests of one batch a second. Latencies count from when a request was due, after `warmup`."""
-    return _rawload(cluster, "latency", topic, seconds=cluster.options.seconds(seconds), acks=acks,
-                    warmup=0 if cluster.options.quick else warmup, **arguments)
+    shortened = cluster.options.seconds(seconds)
+    return _rawload(cluster, "latency", topic, seconds=shortened, acks=acks, warmup=warmup * shortened / seconds,
+                    **arguments)
 
 
 def unless_overloaded(run):

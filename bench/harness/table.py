@@ -38,12 +38,15 @@ class Row:
 
 
 class Step:
-    """Starts each target in turn, alone, and runs the measurements. `cluster_arguments` are those of Cluster."""
+    """Starts each target in turn, alone, and runs the measurements. `cluster_arguments` are those of Cluster.
 
-    def __init__(self, targets, *measurements, warm=False, **cluster_arguments):
-        self.targets, self.measurements, self.warm = targets, measurements, warm
+    The measurements in `once` come last, and run the rounds by themselves, because their topics are costly to create.
+    """
+
+    def __init__(self, targets, *measurements, once=(), warm=False, **cluster_arguments):
+        self.targets, self.measurements, self.once, self.warm = targets, measurements, once, warm
         self.cluster_arguments = cluster_arguments
-        self.names = [name_of(measurement) for measurement in measurements]
+        self.names = [name_of(measurement) for measurement in (*measurements, *once)]
 
     def run(self, options, repetition, results):
         # The order alternates, so that a machine that becomes slower or faster favours no target.
@@ -52,13 +55,14 @@ class Step:
                 with failures_recorded(results, target.column):
                     self._measure(options, target, results)
 
-    def _measure(self, options, target, results):
+    def _measure(self, options, target, results, **more_arguments):
         tools.log(f"  starting {target.column}")
-        with Cluster(options, target, **self.cluster_arguments) as cluster:
+        with Cluster(options, target, **self.cluster_arguments, **more_arguments) as cluster:
             if self.warm:
                 load.warm_up(cluster)
-            selected = [measurement for measurement in self.measurements if options.selects(name_of(measurement))]
-            for measurement in selected * (options.rounds if self.warm else 1):
+            for measurement in (*self.measurements * (options.rounds if self.warm else 1), *self.once):
+                if not options.selects(name_of(measurement)):
+                    continue
                 with failures_recorded(results, target.column, cluster):
                     for name, figures in measurement(cluster):
                         tools.log(f"    {name}")

@@ -30,8 +30,8 @@ def prepare(with_kafka):
     os.environ["BENCH_DIR"] = str(SCRATCH)
     _require("building Millrace", LAUNCHER, "prepare")
     os.environ["JAVA_HOME"] = _jdk_of_launcher()
-    _compile("rawload", "-pthread", "-msse4.2")
-    _compile("limits")
+    compile_c("rawload", "-pthread", "-msse4.2")
+    compile_c("limits")
     _download(PROGRAMS / "pom.xml", CLIENT_JARS)
     if with_kafka:
         _download(BENCH / "target-kafka/pom.xml", SCRATCH / "lib-kafka")
@@ -64,10 +64,10 @@ def _jdk_of_launcher():
     return re.search(r"java\.home = (.*)", printed.stderr)[1]
 
 
-def _compile(name, *flags):
+def compile_c(name, *flags):
     source, program = PROGRAMS / f"{name}.c", SCRATCH / name
     if _is_stale(program, source):
-        _require(f"compiling {source.name}", "cc", "-O2", *flags, "-o", program, source)
+        _require(f"compiling {source.name}", "cc", "-O2", "-o", program, source, *flags)
 
 
 def _download(pom, directory):

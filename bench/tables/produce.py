@@ -21,7 +21,7 @@ def small_batch(cluster):
 
 def large_batch(cluster):
     yield "64k", load.on_new_topic(cluster, 16, load.produce, conns=8, window=4, records=RECORDS_IN_64_KIB,
-                                   requests=32_000, seconds=10)
+                                   requests=32_000, seconds=cluster.options.seconds(10))
 
 
 def many_batches(cluster):
@@ -30,7 +30,7 @@ def many_batches(cluster):
 
 def largest_requests(cluster):
     yield "16x64k", load.on_new_topic(cluster, 16, load.produce, conns=4, window=3, records=RECORDS_IN_64_KIB,
-                                      parts_per_req=16, requests=2000, seconds=10)
+                                      parts_per_req=16, requests=2000, seconds=cluster.options.seconds(10))
 
 
 def java_16k(cluster):
@@ -66,6 +66,14 @@ def json_events():
 def ack_latency(cluster):
     yield "ack", load.unless_overloaded(
         lambda: load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=12))
+
+
+def active_partitions(cluster):
+    """The rounds follow each other without a pause, in which the partitions would go dormant."""
+    topic = cluster.create_topic(cluster.options.count(2000))
+    load.produce(cluster, topic, conns=4, window=1, size=100, acks=load.ALL, seconds=10)
+    for _ in range(cluster.options.rounds):
+        yield "active", load.unless_overloaded(lambda: load.paced(cluster, topic, conns=4, rate=5000, seconds=30))
 
 
 def end_to_end_latency(cluster):
@@ -113,9 +121,9 @@ def limits(machine):
 
 TABLE = Table(
     "Producing to one node",
-    [*(target.column for target in COMPARED), LIMIT, UNSYNCED.column, UNSYNCED_LIMIT],
-    [Step([*COMPARED, UNSYNCED], java_16k, java_64k, compressed, end_to_end_latency, tiny_requests, small_batch,
-          ack_latency, many_batches, large_batch, largest_requests, warm=True),
+    [*(target.column for target in COMPARED), LIMIT, UNSYNCED_LIMIT],
+    [Step(COMPARED, java_16k, java_64k, compressed, end_to_end_latency, tiny_requests, small_batch,
+          ack_latency, many_batches, large_batch, largest_requests, once=[active_partitions], warm=True),
      Limits(limits),
      event_loops(1),
      event_loops(2),
@@ -133,4 +141,6 @@ TABLE = Table(
      Row("the same, two event loops", "loops2", *REQUESTS),
      Row("5,000 records a second, one per request", "ack", *ACK_LATENCY),
      Row("the same", "ack", "CPU s per million", "cpu_s_per_Mreq"),
-     Row("the same, `acks=1`", "e2e", "p99 to the consumer, ms", "e2e_p99_ms")])
+     Row("the same, `acks=1`", "e2e", "p99 to the consumer, ms", "e2e_p99_ms"),
+     Row("5,000 records a second to 2,000 active partitions", "active", *ACK_LATENCY),
+     Row("the same", "active", "CPU s per million", "cpu_s_per_Mreq")])

@@ -3,7 +3,7 @@ import itertools
 
 from harness import load, system
 from harness.cluster import COMPARED, MILLRACE
-from harness.load import ALL
+from harness.load import ALL, RECORDS_IN_16_KIB
 from harness.table import ACK_LATENCY, LIMIT, WRITE_THROUGHPUT, Limits, Row, Step, Table
 
 from .produce import receive_and_write
@@ -11,7 +11,7 @@ from .produce import receive_and_write
 NODES, PARTITIONS = 3, 12
 REPLICATED = {"conns": 4, "window": 2, "parts_per_req": 4, "acks": ALL}
 CATCH_UP_LIMIT_S = 600
-RATES_MB, RECORDS_IN_16_KIB = (2, 4, 8, 16, 32, 64, 128), 15
+RATES_MB = 2, 4, 8, 16, 32, 64, 128
 GOOD_P99_MS, OVERLOADED_P50_MS = 10, 50
 
 
@@ -27,7 +27,7 @@ def latency(cluster):
 
 def saturated(cluster):
     yield "saturated", load.on_new_topic(cluster, PARTITIONS, load.produce, records=load.RECORDS_IN_64_KIB,
-                                         requests=6000, seconds=15, **REPLICATED)
+                                         requests=6000, seconds=cluster.options.seconds(15), **REPLICATED)
 
 
 def rising_rates(cluster):
@@ -89,9 +89,10 @@ def limits(machine):
 
 
 TABLE = Table(
-    "Three nodes",
+    "Three nodes, with TLS between them",
     [*(target.column for target in COMPARED), LIMIT],
-    [Step(COMPARED, saturated, rising_rates, latency, java_producer, nodes=NODES, warm=True),
+    [Step([target.encrypted() for target in COMPARED], saturated, rising_rates, latency, java_producer, nodes=NODES,
+          warm=True),
      Limits(limits),
      Step([MILLRACE], catching_up("limited", gigabytes=1.5), nodes=NODES, warm=True),
      Step([MILLRACE], catching_up("unlimited", gigabytes=4), nodes=NODES, warm=True,

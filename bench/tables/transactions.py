@@ -1,6 +1,6 @@
 """The cost and the latency of transactions, and exactly-once copying."""
 from harness import load
-from harness.cluster import KAFKA, MILLRACE, UNSYNCED
+from harness.cluster import COMPARED
 from harness.load import ALL, Program
 from harness.table import Row, Step, Table
 
@@ -31,18 +31,20 @@ def copying(cluster):
             figures = program.measure(cluster, cluster.bootstrap, source, destination, records, way)
             return figures["records"] / figures["elapsed_s"]
 
-        for _ in range(2):  # a warm-up, then the measurement
+        for way in ("plain", "exactly-once"):  # a warm-up
+            program.run(cluster.bootstrap, source, destination, records, way)
+        for _ in range(cluster.options.rounds):
             plain, exactly_once = rate("plain"), rate("exactly-once")
-    yield "copy", {"rec_per_s": exactly_once, "of_plain": exactly_once / plain}
+            yield "copy", {"plain_rec_per_s": plain, "rec_per_s": exactly_once, "of_plain": exactly_once / plain}
 
 
 TABLE = Table(
     "Transactions",
-    [KAFKA.column, MILLRACE.column, UNSYNCED.column],
-    [Step([KAFKA, MILLRACE, UNSYNCED], committing, copying)],
+    [target.column for target in COMPARED],
+    [Step(COMPARED, committing, once=[copying])],
     [Row("100 transactions a second", "paced", "CPU ms per transaction", "cpu_ms"),
      Row("the same", "paced", *COMMIT_LATENCY),
      Row("full speed", "full", "transactions/s; CPU ms per transaction", "per_s", "cpu_ms"),
      Row("the same", "full", *COMMIT_LATENCY),
-     Row("exactly-once copy, ten commits a second", "copy", "records/s; relative to a plain copy", "rec_per_s",
-         "of_plain")])
+     Row("at-least-once copy, ten commits a second", "copy", "records/s", "plain_rec_per_s"),
+     Row("exactly-once copy, the same", "copy", "records/s; relative to at-least-once", "rec_per_s", "of_plain")])
