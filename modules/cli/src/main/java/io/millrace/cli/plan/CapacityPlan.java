@@ -20,9 +20,6 @@ final class CapacityPlan {
 
     private static final double MAX_DISK_SPACE_USE = 0.8;
 
-    /// Each record goes to the write-ahead log, and later to its segment.
-    private static final int WRITES_PER_RECORD = 2;
-
     /// Seconds of processor time per GB with batches of 16 KiB, each synced, as measured with one node
     /// (`bench/compare produce`).
     private static final double CPU_PER_GB_PRODUCED = 7.2;
@@ -88,12 +85,13 @@ final class CapacityPlan {
                                     formatBytes(in),
                                     DurationFormat.formatShort(
                                             workload.retention().toMillis())));
-        double written = in * workload.replicas() * WRITES_PER_RECORD;
+        var writes = new DiskWrites(Math.max(workload.batchBytes(), workload.recordBytes() / workload.compression()));
+        double written = in * workload.replicas() * writes.bytesPerByte();
         addRate(
                 "written to disks",
                 written,
-                "%s/s x %s, to the write-ahead log and to a segment"
-                        .formatted(formatBytes(in), CountFormat.format(workload.replicas(), "replica")));
+                "%s/s x %s x %.2f, %s"
+                        .formatted(formatBytes(in), replicas, writes.bytesPerByte(), writes.destination()));
         double received = in * workload.replicas();
         addRate("network to brokers", received, "from producers, and %d x to other replicas".formatted(copies));
         double sent = in * (copies + workload.groups() + uploads);
@@ -118,12 +116,14 @@ final class CapacityPlan {
         needCores(cores);
         if (workload.partitions() > 0) needHeap();
         long brokers = addBrokers();
-        double heap = Math.max(HEAP_BYTES, addHeap(addPartitions(in, brokers), brokers));
+        long partitions = addPartitions(in, brokers);
+        double heap = Math.max(HEAP_BYTES, addHeap(partitions, brokers));
         double memory = heap + received / brokers * CACHED_SECONDS;
         var shortage = memory > machine.memoryBytes() ? "; the machine has less" : "";
         var memoryFormula = "%s for the process, and the last %d s of records in the page cache%s"
                 .formatted(formatBytes(heap), CACHED_SECONDS, shortage);
         add("memory per broker", memory, formatBytes(memory), memoryFormula);
+        figures.add(writes.operations(received / brokers, Math.ceilDiv(partitions * workload.replicas(), brokers)));
     }
 
     private void add(String name, double value, String text, String reason) {

@@ -52,6 +52,13 @@ public final class Plan extends CliCommand {
     private double recordBytes = 1e3;
 
     @Option(
+            names = "--batch",
+            paramLabel = "SIZE",
+            converter = SizeConverter.class,
+            description = "The average size of a producer's batch, for disk writes. Default: 16KiB.")
+    private double batchBytes = 16 << 10;
+
+    @Option(
             names = "--retention",
             paramLabel = "DURATION",
             converter = RetentionConverter.class,
@@ -132,7 +139,15 @@ public final class Plan extends CliCommand {
         if (cost != null && localRetention != null && cost.storeTb() == null)
             throw CommandException.usage(prices + ": the price store.tb is missing");
         var workload = new Workload(
-                recordsPerSecond, recordBytes, retention, replicas, groups, compression, localRetention, partitions);
+                recordsPerSecond,
+                recordBytes,
+                retention,
+                replicas,
+                groups,
+                compression,
+                localRetention,
+                partitions,
+                batchBytes);
         var machine = new BrokerMachine(cores, memoryBytes, diskBytes, diskBytesPerSecond, networkGigabits * 1e9 / 8);
         if (isMeasured) {
             note("measuring this machine");
@@ -150,6 +165,7 @@ public final class Plan extends CliCommand {
     private void validate() throws CommandException {
         if (recordsPerSecond <= 0 || recordBytes <= 0)
             throw CommandException.usage("--rate and --size must be above 0");
+        if (batchBytes <= 0) throw CommandException.usage("--batch must be above 0");
         if (retention.isZero()) throw CommandException.usage("--retention must be above 0");
         if (localRetention != null && (localRetention.isZero() || localRetention.compareTo(retention) > 0))
             throw CommandException.usage("--local-retention must be above 0, and at most --retention");

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param compression      how many times smaller records are on the network and on disks; 1 without compression
 /// @param localRetention   how long records stay on the disks; null if there is no object store
 /// @param partitions       of all topics together; 0 for as many as the traffic needs
+/// @param batchBytes       the size of a batch after compression, unless one record is larger
 record Workload(
         double recordsPerSecond,
         double recordBytes,
@@ -21,7 +22,8 @@ record Workload(
         int groups,
         double compression,
         @Nullable Duration localRetention,
-        int partitions) {
+        int partitions,
+        double batchBytes) {
 
     /// What producers send.
     double bytesPerSecond() {

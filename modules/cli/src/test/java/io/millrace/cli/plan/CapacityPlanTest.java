@@ -11,6 +11,8 @@ import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CapacityPlanTest {
 
@@ -18,7 +20,7 @@ class CapacityPlanTest {
 
     private static Workload workload(String rate, int replicas, int groups, double compression) {
         return new Workload(
-                DecimalSize.parseRate(rate), 1e3, Duration.ofDays(7), replicas, groups, compression, null, 0);
+                DecimalSize.parseRate(rate), 1e3, Duration.ofDays(7), replicas, groups, compression, null, 0, 16_384);
     }
 
     private static Figure figure(List<Figure> figures, String name) {
@@ -56,7 +58,7 @@ class CapacityPlanTest {
     /// 1 GB/s x 21600 s x 3 = 64.8 TB on disks; 1 GB/s x 90 x 86400 s = 7776 TB in the store, once.
     @Test
     void anObjectStoreHasTheHistoryOnceAndTheDisksOnlyTheTail() {
-        var workload = new Workload(1e6, 1e3, Duration.ofDays(90), 3, 1, 1, Duration.ofHours(6), 0);
+        var workload = new Workload(1e6, 1e3, Duration.ofDays(90), 3, 1, 1, Duration.ofHours(6), 0, 16_384);
         var figures = CapacityPlan.of(workload, MACHINE);
         assertEquals(64.8e12, figure(figures, "kept").value(), 1);
         assertEquals(7776e12, figure(figures, "kept in the store").value(), 1);
@@ -69,7 +71,7 @@ class CapacityPlanTest {
     @Test
     void manyPartitionsNeedBrokersAndHeapWithoutAnyTraffic() {
         var figures = CapacityPlan.of(
-                new Workload(1, 1e3, Duration.ofDays(7), 3, 1, 1, null, 1_000_000),
+                new Workload(1, 1e3, Duration.ofDays(7), 3, 1, 1, null, 1_000_000, 16_384),
                 new BrokerMachine(16, 8e9, 16e12, 2e9, 1e9));
 
         long survivors = (long) figure(figures, "brokers").value() - 1;
@@ -77,6 +79,18 @@ class CapacityPlanTest {
         assertEquals(1_000_000, figure(figures, "partitions").value());
         assertTrue(heapBytes <= 2e9, "a quarter of the memory");
         assertTrue(PartitionMemory.maxReplicas(heapBytes, 1_000_000) * survivors >= 3_000_000);
+    }
+
+    /// Each of three brokers appends 5 MB/s.
+    @ParameterizedTest
+    @CsvSource({"1000, 1000, 3, 1060", "1000, 16384, 2.125, 349", "1000, 100000, 1, 170", "100000, 16384, 1, 170"})
+    void smallBatchesAreWrittenTwiceAndLargeBatchesOnce(
+            double recordBytes, double batchBytes, double bytesPerByte, double operations) {
+        var workload = new Workload(5e6 / recordBytes, recordBytes, Duration.ofDays(1), 3, 1, 1, null, 0, batchBytes);
+        var figures = CapacityPlan.of(workload, MACHINE);
+
+        assertEquals(15e6 * bytesPerByte, figure(figures, "written to disks").value(), 1);
+        assertEquals(operations, figure(figures, "IOPS per broker").value());
     }
 
     @Test
