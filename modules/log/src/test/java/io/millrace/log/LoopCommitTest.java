@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commits that an event loop starts, and whose sync runs in the kernel.
@@ -30,6 +31,7 @@ class LoopCommitTest {
         final Queue<Runnable> nextIteration = new ArrayDeque<>();
         final Queue<Runnable> nextCompletion = new ArrayDeque<>();
         boolean isBusy;
+        int sleeps;
 
         void iterate() {
             for (int i = nextIteration.size(); i > 0; i--)
@@ -57,6 +59,12 @@ class LoopCommitTest {
 
         @Override
         public void inNextIteration(Runnable task) {
+            nextIteration.add(task);
+        }
+
+        @Override
+        public void afterSleep(long sleepNs, Runnable task) {
+            sleeps++;
             nextIteration.add(task);
         }
 
@@ -364,5 +372,26 @@ class LoopCommitTest {
         slice.copyTo(served);
         slice.release();
         assertEquals(ByteBuffer.wrap(replacement, 0, 100), served.flip());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, true", "false, 0, false", "true, 1, false"})
+    void onlyQuickCommitsWithoutABreakAreSpaced(boolean overlaps, int syncMs, boolean isSpaced) throws IOException {
+        var log = open();
+        for (int i = 0; i < 300; i++) {
+            startCommit(log);
+            if (overlaps) append(log, 100);
+            rig.clock.advance(syncMs);
+            loop.endSync();
+        }
+        assertEquals(isSpaced, loop.sleeps > 0);
+
+        loop.sleeps = 0;
+        for (int i = 0; i < 100; i++) {
+            startCommit(log);
+            loop.endSync();
+        }
+        assertTrue(loop.sleeps < 10, "a single writer soon does not wait any more");
+        assertEquals(log.endOffset(), log.durableEnd());
     }
 }

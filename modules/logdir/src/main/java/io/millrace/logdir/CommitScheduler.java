@@ -43,6 +43,7 @@ final class CommitScheduler {
     private final LogDirContext logDir;
     private final Committer committer;
     private final CommitDelay delay = new CommitDelay();
+    private final CommitSpacing spacing = new CommitSpacing();
     private List<LogCommitState> pendingLogs = new ArrayList<>();
 
     /// Submitted since the last commit began. Event loops read it without the lock.
@@ -88,6 +89,7 @@ final class CommitScheduler {
         synchronized (this) {
             if (commitWait != null) commitWait.closeCommit();
             commitWait = null;
+            spacing.onCommitEnd(!pendingLogs.isEmpty());
             delay.onCommitEnd(logDir.clock().monotonicNs());
             mustStart = !tryQueueOn(loop) && trySchedule();
         }
@@ -100,10 +102,16 @@ final class CommitScheduler {
         if (loop == null || commitWait != null || pendingLogs.isEmpty() || pendingBytes.get() > MAX_LOOP_BYTES)
             return false;
         if (!logDir.fileIoExecutor().canStartSync() || !loop.takesCompletions()) return false;
-        if (!isQueuedOnLoop) loop.inNextIteration(() -> startOnLoop(loop));
+        if (!isQueuedOnLoop) queueOn(loop);
         isQueuedOnLoop = true;
         scheduleTakeover();
         return true;
+    }
+
+    private void queueOn(CompletionLoop loop) {
+        long delayNs = spacing.delayNs(logDir.clock().monotonicNs());
+        if (delayNs == 0) loop.inNextIteration(() -> startOnLoop(loop));
+        else loop.afterSleep(delayNs, () -> startOnLoop(loop));
     }
 
     private void startOnLoop(CompletionLoop loop) {
@@ -159,6 +167,7 @@ final class CommitScheduler {
     synchronized List<CommitBatch> takePending() {
         var taken = new ArrayList<CommitBatch>(pendingLogs.size());
         for (var log : pendingLogs) taken.add(log.takeBatch());
+        spacing.onCommitStart(logDir.clock().monotonicNs());
         delay.onCommitStart(taken.size());
         pendingLogs = new ArrayList<>();
         pendingBytes.set(0);

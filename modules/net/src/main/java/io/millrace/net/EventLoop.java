@@ -69,6 +69,7 @@ public final class EventLoop implements Loop, CompletionLoop {
 
     private long nowNs;
     private int taskCount;
+    private boolean defersInput;
 
     /// @param clockNs   a monotonic clock, in nanoseconds
     /// @param ioDriver  the network I/O
@@ -211,6 +212,21 @@ public final class EventLoop implements Loop, CompletionLoop {
     @Override
     public void inNextIteration(Runnable task) {
         timers.add(nowNs, task);
+    }
+
+    @Override
+    public void afterSleep(long sleepNs, Runnable task) {
+        defersInput = true;
+        schedule(sleepNs, () -> {
+            defersInput = false;
+            // this iteration reads the requests, and in the next they have reached the loops of their partitions
+            inNextIteration(() -> inNextIteration(task));
+        });
+    }
+
+    /// Whether input should not wake the thread before the next timer.
+    boolean defersInput() {
+        return defersInput;
     }
 
     void setLightLoad(boolean isLittle) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ final class ThreadSharing {
     private final LoadLevel load;
     private boolean isSupported = true;
 
+    /// Whether one of the loops defers its input, in this round.
+    private boolean defersInput;
+
     ThreadSharing(LoopThread host, List<LoopThread> others, Clock clock) {
         this.host = host;
         this.clock = clock;
@@ -43,9 +47,11 @@ final class ThreadSharing {
         for (var guest : guests) guest.runIteration(times);
         long nowNs = clock.monotonicNs();
         if (isSupported && load.isDue(nowNs)) adapt(nowNs);
+        defersInput = loop.defersInput();
         long idleNs = host.isStopping() ? 0 : loop.prepareToSleep();
         for (var guest : guests) idleNs = Math.min(idleNs, guest.prepareToSleep());
-        host.driver().selector().select(idleNs);
+        if (defersInput) LockSupport.parkNanos(idleNs);
+        host.driver().selector().select(defersInput ? 0 : idleNs);
         loop.onAwake();
         for (var guest : guests) guest.onAwake();
     }
@@ -108,6 +114,7 @@ final class ThreadSharing {
             boolean isBorrowed = thread.tryBorrow();
             try {
                 if (key != null) key.interestOps(isBorrowed ? SelectionKey.OP_READ : 0);
+                defersInput |= isBorrowed && loop.defersInput();
                 return isBorrowed ? loop.prepareToSleep() : Long.MAX_VALUE;
             } finally {
                 if (isBorrowed) thread.endBorrowing();

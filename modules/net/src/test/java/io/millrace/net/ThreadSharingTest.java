@@ -279,4 +279,19 @@ class ThreadSharingTest {
         assertEquals(3_000, finished.get());
         for (var thread : own) assertFalse(thread.isAlive(), thread::getName);
     }
+
+    @Test
+    void aTaskAfterASleepRunsWhenThatHasEnded() {
+        share();
+        var ranNs = new CompletableFuture<Long>();
+        long startNs = clock.monotonicNs();
+        get(CompletableFuture.runAsync(
+                () -> loop(1).afterSleep(500_000, () -> ranNs.complete(clock.monotonicNs())), loop(1)));
+        assertTrue(call(1, loop(1)::defersInput));
+
+        clock.advanceMs(1);
+
+        assertEquals(startNs + 1_000_000, get(ranNs));
+        assertFalse(call(1, loop(1)::defersInput));
+    }
 }

@@ -16,4 +16,10 @@ public interface CompletionLoop {
 
     /// Runs `task` in the next iteration, after sockets were written, unless the loop ends before.
     void inNextIteration(Runnable task);
+
+    /// Like [#inNextIteration], but the loop first sleeps for `sleepNs` without waking for input, and then reads
+    /// what has arrived.
+    default void afterSleep(long sleepNs, Runnable task) {
+        inNextIteration(task);
+    }
 }
