@@ -65,9 +65,9 @@ public interface Disk {
         }
     }
 
-    /// Like [#delete], but the space of a large file is freed in the background, which takes at least twice as
-    /// long. Freeing it at once can delay the syncs of other files for all that time.
-    default void deleteGradually(Path file) throws IOException {
+    /// Like [#delete], but the space of a large file is freed in the background, at the pace of its
+    /// disk. Freeing it at once can delay the syncs of other files for all that time.
+    default void deleteGradually(Path file, DiskPace pace) throws IOException {
         delete(file);
     }
 

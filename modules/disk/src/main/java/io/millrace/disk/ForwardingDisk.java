@@ -80,8 +80,8 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
-    public void deleteGradually(Path file) throws IOException {
-        disk.deleteGradually(file);
+    public void deleteGradually(Path file, DiskPace pace) throws IOException {
+        disk.deleteGradually(file, pace);
     }
 
     @Override
@@ -181,6 +181,11 @@ public abstract class ForwardingDisk implements Disk {
         @Override
         public int descriptor() {
             return file.descriptor();
+        }
+
+        @Override
+        public void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {
+            file.writeBack(positionBytes, lengthBytes, waits);
         }
 
         @Override

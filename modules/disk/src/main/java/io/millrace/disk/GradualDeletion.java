@@ -37,6 +37,9 @@ final class GradualDeletion {
     /// The same for files that were open anyway. The cache of downloads has at most so many by default.
     static final int MAX_CLOSINGS = 512;
 
+    /// The space may be needed soon.
+    private static final double URGENCY = 0.5;
+
     private static final long MIN_PAUSE_NS = 1_000_000;
     private static final long MAX_PAUSE_NS = 100_000_000;
     private static final long THREAD_IDLE_TIMEOUT_SECONDS = 30;
@@ -76,7 +79,7 @@ final class GradualDeletion {
     }
 
     /// Deletes a regular file.
-    void delete(Path path) throws IOException {
+    void delete(Path path, DiskPace pace) throws IOException {
         if (!places.tryAcquire()) {
             Files.delete(path);
             return;
@@ -86,7 +89,7 @@ final class GradualDeletion {
             var file = UnlinkedFile.delete(path);
             if (file == null) return;
             backlogBytes.addAndGet(file.sizeBytes());
-            thread.execute(() -> free(file));
+            thread.execute(() -> free(file, pace));
             isQueued = true;
         } finally {
             if (!isQueued) places.release();
@@ -112,24 +115,25 @@ final class GradualDeletion {
         });
     }
 
-    private void free(UnlinkedFile file) {
+    private void free(UnlinkedFile file, DiskPace pace) {
         try (file) {
             boolean canTruncate = true;
-            while (canTruncate && file.sizeBytes() > 0) canTruncate = freeStep(file);
+            while (canTruncate && file.sizeBytes() > 0) canTruncate = freeStep(file, pace);
         } finally {
             if (backlogBytes.addAndGet(-file.sizeBytes()) == 0) stepBytes = MIN_STEP_BYTES;
             places.release();
         }
     }
 
-    private boolean freeStep(UnlinkedFile file) {
+    private boolean freeStep(UnlinkedFile file, DiskPace pace) {
         stepBytes = Math.max(stepBytes, backlogBytes.get() / MAX_BACKLOG_STEPS);
         long oldBytes = file.sizeBytes();
         long newBytes = Math.max(0, oldBytes - stepBytes) / MIN_STEP_BYTES * MIN_STEP_BYTES;
-        long startNs = System.nanoTime();
-        if (!file.truncate(newBytes)) return false;
+        try (DiskPace.Step _ = pace.begin("deletion", URGENCY)) {
+            if (!file.truncate(newBytes)) return false;
+        }
         backlogBytes.addAndGet(newBytes - oldBytes);
-        pauseAfterStep(startNs);
+        pause.accept(Math.max(MIN_PAUSE_NS, pace.pauseNs(URGENCY)));
         return true;
     }
 

@@ -4,7 +4,9 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.millrace.model.system.Errno;
 import io.millrace.model.system.LinuxFeature;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -15,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The page cache functions of Linux for which Java has no API, called in the C library: reading a range of a file
-/// into the page cache and nothing beyond it (`posix_fadvise` with `POSIX_FADV_WILLNEED`), and whether a range is
-/// there (`cachestat`, from Linux 6.5 on).
+/// into the page cache and nothing beyond it (`posix_fadvise` with `POSIX_FADV_WILLNEED`), writing it back
+/// (`sync_file_range`), and whether it is there (`cachestat`, from Linux 6.5 on).
 ///
 /// When a cold range is simply read, Linux expects a sequential read and also fetches the device's
 /// `read_ahead_kb`, which is 8 MiB on many virtual disks. A concurrent sync has to wait for all of that.
@@ -24,6 +26,8 @@ final class LinuxPageCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinuxPageCache.class);
     private static final int WILL_NEED = 3;
+    private static final int WRITE = 2;
+    private static final int WAIT_AFTER = 4;
 
     /// The number of the system call, the same on all processors for which there is a JDK 25.
     private static final long CACHESTAT = 451;
@@ -79,6 +83,19 @@ final class LinuxPageCache {
             if (error != 0) LinuxFeature.CACHESTAT.reportMissing(LOG::info);
             return error == 0 && result.get(JAVA_LONG, 0) == endPage - firstPage;
         });
+    }
+
+    /// See [DiskFile#writeBack]. False if the system does not support it.
+    static boolean writeBack(int descriptor, long positionBytes, long lengthBytes, boolean waits) throws IOException {
+        if (descriptor < 0 || !LinuxFeature.SYNC_FILE_RANGE.isEnabled() || !SystemCalls.link()) return false;
+        int flags = waits ? WRITE | WAIT_AFTER : WRITE;
+        int error = (int)
+                -SystemCalls.call(SystemCalls.Call.SYNC_FILE_RANGE, descriptor, positionBytes, lengthBytes, flags, 0);
+        if (error == 0) return true;
+        if (!SystemCalls.isUnsupported(error))
+            throw new IOException("writing a file back failed: " + Errno.describe(error));
+        LinuxFeature.SYNC_FILE_RANGE.reportMissing(LOG::info);
+        return false;
     }
 
     /// A call for an open file.

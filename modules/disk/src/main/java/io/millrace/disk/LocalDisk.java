@@ -159,12 +159,12 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
-    public void deleteGradually(Path file) throws IOException {
+    public void deleteGradually(Path file, DiskPace pace) throws IOException {
         try {
             if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && GradualDeletion.isUsefulFor(Files.size(file))) {
                 deletionsByDevice
                         .computeIfAbsent(device(file), _ -> new GradualDeletion())
-                        .delete(file);
+                        .delete(file, pace);
             } else {
                 Files.deleteIfExists(file);
             }
@@ -368,6 +368,11 @@ public final class LocalDisk implements Disk {
         @Override
         public boolean isInPageCache(long positionBytes, long lengthBytes) {
             return LinuxPageCache.contains(path, descriptor(), positionBytes, lengthBytes);
+        }
+
+        @Override
+        public void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {
+            if (!LinuxPageCache.writeBack(descriptor(), positionBytes, lengthBytes, waits) && waits) sync();
         }
 
         @Override

@@ -54,6 +54,11 @@ public final class PinnedFile {
         return this;
     }
 
+    /// Like [#pin], but returns false if the file is closed.
+    public boolean tryPin() {
+        return pins.getAndUpdate(count -> count > 0 ? count + 1 : count) > 0;
+    }
+
     public void unpin() {
         int remaining = pins.decrementAndGet();
         if (remaining < 0) throw new IllegalStateException("released more often than pinned");

@@ -65,6 +65,11 @@ public final class SyncMonitoringDisk extends ForwardingDisk {
         }
 
         @Override
+        public void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {
+            monitored(() -> super.writeBack(positionBytes, lengthBytes, waits));
+        }
+
+        @Override
         public void sync() throws IOException {
             try {
                 super.sync();

@@ -19,6 +19,7 @@ final class SystemCalls {
     /// A call, with its numbers on x86-64 and on ARM.
     enum Call {
         SENDFILE(40, 71),
+        SYNC_FILE_RANGE(277, 84),
         IO_SETUP(206, 0),
         IO_GETEVENTS(208, 4),
         IO_SUBMIT(209, 2);
@@ -34,6 +35,8 @@ final class SystemCalls {
     static final int INTERRUPTED = 4;
     static final int WOULD_BLOCK = 11;
     static final int NOT_IMPLEMENTED = 38;
+    private static final int INVALID = 22;
+    private static final int NOT_SUPPORTED = 95;
 
     private static final String PROCESSOR = System.getProperty("os.arch", "");
 
@@ -75,6 +78,11 @@ final class SystemCalls {
         if (!isLinked && USES.incrementAndGet() == USES_BEFORE_LINKING)
             Thread.ofPlatform().name("millrace-linker").daemon().start(SystemCalls::link);
         return isLinked;
+    }
+
+    /// Whether an error says that the kernel, a container or the file system does not offer a call.
+    static boolean isUnsupported(int error) {
+        return error == NOT_PERMITTED || error == NOT_IMPLEMENTED || error == INVALID || error == NOT_SUPPORTED;
     }
 
     /// Returns the result of the call, or its negated error number.

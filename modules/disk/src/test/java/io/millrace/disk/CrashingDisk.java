@@ -107,7 +107,7 @@ public final class CrashingDisk extends ForwardingDisk {
     }
 
     @Override
-    public void deleteGradually(Path file) throws IOException {
+    public void deleteGradually(Path file, DiskPace pace) throws IOException {
         delete(file);
     }
 

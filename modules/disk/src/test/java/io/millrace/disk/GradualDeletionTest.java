@@ -36,6 +36,7 @@ class GradualDeletionTest {
     @TempDir
     Path dir;
 
+    private final DiskPace pace = new DiskPace(new TestClock(), new ManualFileIoExecutor(), () -> false);
     private final Queue<Runnable> thread = new ArrayDeque<>();
 
     /// The bytes of deleted files that were not freed yet, during each pause.
@@ -61,7 +62,7 @@ class GradualDeletionTest {
     @Test
     void theNameIsRemovedAtOnceAndTheSpaceInAlignedSteps() throws IOException {
         var path = file("segment", 3 * STEP + 5);
-        deletion.delete(path);
+        deletion.delete(path, pace);
         assertFalse(Files.exists(path));
         runThread();
         assertEquals(List.of(2 * STEP, STEP, 0L), heldInPauses);
@@ -72,13 +73,13 @@ class GradualDeletionTest {
     void aLargeBacklogIsFreedInLargerSteps() throws IOException {
         long bytes = 3 * STEP * MAX_BACKLOG_STEPS;
         isMeasuring = false;
-        deletion.delete(file("huge", bytes));
+        deletion.delete(file("huge", bytes), pace);
         runThread();
         assertEquals(MAX_BACKLOG_STEPS, heldInPauses.size());
 
         isMeasuring = true;
         heldInPauses.clear();
-        deletion.delete(file("next", 2 * STEP));
+        deletion.delete(file("next", 2 * STEP), pace);
         runThread();
         assertEquals(List.of(STEP, 0L), heldInPauses);
     }
@@ -87,7 +88,7 @@ class GradualDeletionTest {
     void aFileThatIsOpenStaysWhole() throws IOException {
         var path = file("segment", 3 * STEP);
         try (var reader = FileChannel.open(path)) {
-            deletion.delete(path);
+            deletion.delete(path, pace);
             runThread();
             assertFalse(Files.exists(path));
             assertEquals(3 * STEP, reader.size());
@@ -99,8 +100,8 @@ class GradualDeletionTest {
     void aFileWithAnotherNameStaysWhole() throws IOException {
         var path = file("segment", 3 * STEP);
         var backup = Files.createLink(dir.resolve("backup"), path);
-        deletion.delete(Files.createSymbolicLink(dir.resolve("link"), path));
-        deletion.delete(path);
+        deletion.delete(Files.createSymbolicLink(dir.resolve("link"), path), pace);
+        deletion.delete(path, pace);
         runThread();
         assertFalse(Files.exists(path));
         assertEquals(3 * STEP, Files.size(backup));
@@ -110,7 +111,7 @@ class GradualDeletionTest {
     @Test
     void filesBeyondTheLimitAreFreedAtOnce() throws IOException {
         for (int round = 0; round < 2; round++) {
-            for (int i = 0; i <= MAX_FILES; i++) deletion.delete(file("segment" + i, 1));
+            for (int i = 0; i <= MAX_FILES; i++) deletion.delete(file("segment" + i, 1), pace);
             assertEquals(List.of(), new LocalDisk().list(dir));
             assertEquals(MAX_FILES, heldFiles().size());
             runThread();
@@ -120,8 +121,8 @@ class GradualDeletionTest {
     @Test
     void failuresDoNotCountTowardsTheLimit() throws IOException {
         for (int i = 0; i < MAX_FILES; i++)
-            assertThrows(NoSuchFileException.class, () -> deletion.delete(dir.resolve("missing")));
-        deletion.delete(file("segment", 1));
+            assertThrows(NoSuchFileException.class, () -> deletion.delete(dir.resolve("missing"), pace));
+        deletion.delete(file("segment", 1), pace);
         assertEquals(1, heldFiles().size());
         runThread();
     }
@@ -129,10 +130,10 @@ class GradualDeletionTest {
     @Test
     void theLocalDiskDeletesEveryKindOfFile() throws IOException {
         var disk = new LocalDisk();
-        disk.deleteGradually(dir.resolve("missing"));
-        disk.deleteGradually(Files.createDirectory(dir.resolve("empty")));
-        disk.deleteGradually(file("small", 1));
-        disk.deleteGradually(file("large", 5 * STEP));
+        disk.deleteGradually(dir.resolve("missing"), pace);
+        disk.deleteGradually(Files.createDirectory(dir.resolve("empty")), pace);
+        disk.deleteGradually(file("small", 1), pace);
+        disk.deleteGradually(file("large", 5 * STEP), pace);
         assertEquals(List.of(), disk.list(dir));
         var threads = Thread.getAllStackTraces().keySet();
         assertTrue(threads.stream().anyMatch(running -> running.getName().equals("log-delete")));

@@ -214,7 +214,7 @@ final class BackgroundSync {
 
     /// Merges the request into the pending one; at most one is pending.
     private void enqueue(Request request) {
-        if (pending == null) partitionDir.fileIoExecutor().runOnSyncThread(this::syncPending);
+        if (pending == null) partitionDir.logDir().writeBack().thenFlush(this::syncPending);
         pending = pending == null ? request : pending.mergedWith(request);
     }
 

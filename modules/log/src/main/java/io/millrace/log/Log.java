@@ -6,6 +6,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.segment.DeferredFileDeletion;
+import io.millrace.logdir.Durability;
 import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.logdir.PartitionName;
@@ -443,6 +444,19 @@ public final class Log {
     /// Whether the disk takes records of internal topics, for which a part of it is reserved.
     public boolean takesInternalRecords() {
         return !partitionDir.diskSpace().isExhausted() && !stallDetector().isStalled();
+    }
+
+    /// How long a producer has to pause after a batch, because the disk lags behind and no commit makes it wait.
+    public long producerPauseNs(int batchBytes) {
+        return config.durability() == Durability.FSYNC
+                ? 0
+                : partitionDir.logDir().writeBack().pauseNs(batchBytes);
+    }
+
+    /// Whether a follower has to pause for the same reason.
+    public boolean isDiskBehind() {
+        return config.durability() != Durability.FSYNC
+                && partitionDir.logDir().writeBack().isOverLimit();
     }
 
     /// Why the disk takes no records, as a message for users.

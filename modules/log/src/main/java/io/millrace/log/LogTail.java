@@ -106,7 +106,13 @@ final class LogTail {
         writeBuffer.writeTo(file.file());
         writtenEnd = active.endOffset();
         partitionDir.diskSpace().onWritten(size);
-        if (durability == Durability.FSYNC) requestCommit(active, file, active.sizeBytes() - size, copy);
+        int fromBytes = active.sizeBytes() - size;
+        if (durability == Durability.FSYNC) requestCommit(active, file, fromBytes, copy);
+        else
+            partitionDir
+                    .logDir()
+                    .writeBack()
+                    .onAppended(partitionDir.path(), active.baseOffset(), fromBytes, active.sizeBytes());
         return size;
     }
 

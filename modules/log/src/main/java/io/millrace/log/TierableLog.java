@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.disk.DiskFile;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.DiskSpace;
 import io.millrace.log.read.BatchExport;
 import io.millrace.model.OffsetRange;
@@ -124,5 +125,10 @@ public final class TierableLog {
         var disk = components.partitionDir().disk();
         var path = components.partitionDir().logDir().path().resolve(name);
         return disk.openUnnamed(path);
+    }
+
+    /// The pace of the disk that has the scratch files.
+    public DiskPace pace() {
+        return components.partitionDir().logDir().pace();
     }
 }

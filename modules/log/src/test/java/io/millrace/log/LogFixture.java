@@ -51,6 +51,7 @@ public final class LogFixture {
     GroupCommitConfig limits = GroupCommitConfig.DEFAULT;
     Executor loop = Runnable::run;
     long reserveBytes;
+    long maxUnwrittenBytes = LogDirLimits.DEFAULT.maxUnwrittenBytes();
     int openFiles = LogDirLimits.DEFAULT.maxOpenFiles();
     Metrics metrics = Metrics.NONE;
     private long ids;
@@ -100,7 +101,7 @@ public final class LogFixture {
     /// Opens the log directory without a log.
     LogDirectory openLogDirectory() throws IOException {
         work = newWork.get();
-        var all = new LogDirLimits(limits, reserveBytes, openFiles);
+        var all = new LogDirLimits(limits, reserveBytes, openFiles, maxUnwrittenBytes);
         var tools = new LogDirDependencies(seenDisk, clock, metrics, work, () -> new Uuid(77, ++ids), all);
         logDirectory = LogDirectory.open(dir, IDENTITY, tools);
         return logDirectory;

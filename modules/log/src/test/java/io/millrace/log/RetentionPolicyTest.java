@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.logdir.LogFileNames;
@@ -160,9 +161,9 @@ class RetentionPolicyTest {
         var deleted = new ArrayList<String>();
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
-            public void deleteGradually(Path file) throws IOException {
+            public void deleteGradually(Path file, DiskPace pace) throws IOException {
                 deleted.add(String.valueOf(file.getFileName()));
-                super.deleteGradually(file);
+                super.deleteGradually(file, pace);
             }
         };
         var log = rig.open();
@@ -188,7 +189,7 @@ class RetentionPolicyTest {
         rig.reserveBytes = Long.MAX_VALUE / 2;
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
-            public void deleteGradually(Path file) {
+            public void deleteGradually(Path file, DiskPace pace) {
                 throw new AssertionError(file + " is deleted gradually");
             }
         };

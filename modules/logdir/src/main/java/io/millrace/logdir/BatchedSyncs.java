@@ -31,7 +31,7 @@ public final class BatchedSyncs {
     /// @param whenDone called on the sync thread, with null or with the failure
     public synchronized void add(Path dir, Path segment, Consumer<@Nullable IOException> whenDone) {
         requests.add(new Request(dir, segment, whenDone));
-        if (requests.size() % MAX_BATCH_LOGS == 1) logDir.fileIoExecutor().runOnSyncThread(this::syncBatch);
+        if (requests.size() % MAX_BATCH_LOGS == 1) logDir.pace().flush(this::syncBatch);
     }
 
     private synchronized List<Request> takeBatch() {

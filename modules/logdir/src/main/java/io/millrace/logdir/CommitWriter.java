@@ -277,6 +277,7 @@ final class CommitWriter implements CommitScheduler.Committer {
             var source = extent.file().sourceOf(extent.fromBytes(), extent.bytes());
             wal.addData(log.walKey(), source, extent.baseOffset(), extent.fromBytes(), extent.bytes(), extent.end());
             log.onWalEntry(wal.nextFrame());
+            logDir.writeBack().onAppended(log.dir(), extent.baseOffset(), extent.fromBytes(), extent.toBytes());
         }
         reclaimer.add(log);
     }

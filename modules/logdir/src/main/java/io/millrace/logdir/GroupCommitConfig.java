@@ -55,4 +55,10 @@ public record GroupCommitConfig(int directBytes, int directCommitBytes, int fram
         boolean isHalfFull = fullFiles >= Math.max(1, maxFiles / 2);
         return isHalfFull || (fullFiles > 0 && fullFiles * fileBytes >= logs * MIN_BYTES_PER_SYNC);
     }
+
+    /// 0 at the size at which reclaiming has to begin, and 1 when the last file is begun.
+    double usedSpare(long walBytes) {
+        int half = maxFiles / 2;
+        return ((double) walBytes / fileBytes - half) / Math.max(1, maxFiles - 1 - half);
+    }
 }

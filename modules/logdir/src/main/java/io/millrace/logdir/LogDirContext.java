@@ -1,6 +1,7 @@
 package io.millrace.logdir;
 
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.FileIoExecutor;
 import io.millrace.disk.LogDirHealth;
@@ -24,12 +25,14 @@ public record LogDirContext(
         StallDetector stallDetector,
         OpenFileLimit openFileLimit,
         CommitPriority commitPriority,
+        DiskPace pace,
+        WriteBack writeBack,
         ProducerBudget producerBudget,
         LogDirMetrics metrics) {
 
     /// Deletes a file that may be large. That gives way to commits, unless its space is needed now.
     public void deleteLargeFile(Path file) throws IOException {
         if (diskSpace.isFull()) disk.delete(file);
-        else disk.deleteGradually(file);
+        else disk.deleteGradually(file, pace);
     }
 }

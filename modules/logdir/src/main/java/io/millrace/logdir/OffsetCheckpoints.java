@@ -1,6 +1,7 @@
 package io.millrace.logdir;
 
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.FileIoExecutor;
 import io.millrace.disk.TransientDiskException;
@@ -48,6 +49,7 @@ public final class OffsetCheckpoints {
     private final Path dir;
     private final FileIoExecutor fileIoExecutor;
     private final DiskSpace diskSpace;
+    private final DiskPace pace;
     private final DormantCheckpoint dormant;
     private final OffsetCheckpointFile startOffsets;
     private final OffsetCheckpointFile durablePoints;
@@ -65,11 +67,12 @@ public final class OffsetCheckpoints {
     private final Object writeLock = new Object();
     private boolean isWriteScheduled;
 
-    public OffsetCheckpoints(Disk disk, Path dir, FileIoExecutor fileIoExecutor, DiskSpace diskSpace)
+    public OffsetCheckpoints(Disk disk, Path dir, FileIoExecutor fileIoExecutor, DiskSpace diskSpace, DiskPace pace)
             throws IOException {
         this.dir = dir;
         this.fileIoExecutor = fileIoExecutor;
         this.diskSpace = diskSpace;
+        this.pace = pace;
         this.dormant = new DormantCheckpoint(disk, dir.resolve(DORMANT_OFFSETS));
         this.startOffsets = new OffsetCheckpointFile(disk, dir.resolve(START_OFFSETS), dormant, 0);
         this.durablePoints = new OffsetCheckpointFile(disk, dir.resolve(DURABLE_POINTS), dormant, 1);
@@ -257,7 +260,7 @@ public final class OffsetCheckpoints {
 
     private void runScheduledWrite() {
         var callbacks = takeCallbacks();
-        try {
+        try (DiskPace.Step _ = pace.begin("checkpoint", 0)) {
             write();
             callbacks.forEach(Runnable::run);
         } catch (TransientDiskException e) {

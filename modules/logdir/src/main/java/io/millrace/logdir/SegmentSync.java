@@ -4,7 +4,6 @@ import io.millrace.disk.Disk;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.logdir.LogCommitState.CommitBatch;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,17 +45,7 @@ final class SegmentSync {
         for (var extent : batch.extents()) extent.file().file().sync();
     }
 
-    /// Syncs segments one after the other, because commits wait for the same disk.
-    void syncOneByOne(Collection<Path> segments) throws IOException {
+    private void syncOneByOne(Collection<Path> segments) throws IOException {
         for (var segment : segments) disk.syncFiles(List.of(segment));
-    }
-
-    /// Makes the names of new segments durable.
-    void syncDirectory(Path dir) throws IOException {
-        try {
-            disk.syncDirectory(dir);
-        } catch (NoSuchFileException e) {
-            LOG.debug("{} was deleted before it was synced", dir, e);
-        }
     }
 }

@@ -1,22 +1,27 @@
 package io.millrace.logdir;
 
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.TransientDiskException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes full files of the write-ahead log free for reuse: syncs the segments that they have copies for, and records
 /// in the checkpoints how far each log is durable. Commits continue meanwhile.
 ///
-/// All methods except [#reclaim] and [#hasEntriesOf] need the [WalLock]. [#reclaim] acquires it after its own
-/// monitor, which it holds throughout.
-final class WalReclaimer {
+/// That goes in steps, at the [DiskPace]. All methods except [#reclaim], those of the steps and [#hasEntriesOf]
+/// need the [WalLock]. A step acquires it after this object's monitor.
+final class WalReclaimer implements DiskPace.Work {
+    /// How many logs a step syncs at the same time when the write-ahead log is about to be full.
+    private static final int URGENT_LOGS_PER_STEP = 32;
 
     /// Delay before reclaiming is retried after a failure that passes.
     private static final long RETRY_MS = 1_000;
@@ -27,7 +32,6 @@ final class WalReclaimer {
     private final WriteAheadLog wal;
     private final WalLock lock;
     private final GroupCommitConfig config;
-    private final SegmentSync segmentSync;
 
     /// The logs that need entries of the write-ahead log.
     private final Set<LogCommitState> logsInWal = new LinkedHashSet<>();
@@ -40,15 +44,17 @@ final class WalReclaimer {
     /// Whether reclaiming has failed for a reason that passes, and is tried again later.
     private boolean isPostponed;
 
-    /// Segments that an earlier attempt could not sync. Guarded by this object.
-    private List<SegmentsToSync> unsyncedSegments = List.of();
+    /// How much of the space that is spare when reclaiming has to begin is in use: 1 if the log is full.
+    private volatile double usedSpare;
+
+    /// Null between two rounds. Guarded by this object.
+    private @Nullable Round round;
 
     WalReclaimer(LogDirContext logDir, WriteAheadLog wal, WalLock lock, GroupCommitConfig config) {
         this.logDir = logDir;
         this.wal = wal;
         this.lock = lock;
         this.config = config;
-        this.segmentSync = new SegmentSync(logDir.disk());
     }
 
     /// The write-ahead log has an entry of this log.
@@ -84,9 +90,14 @@ final class WalReclaimer {
 
     /// Reclaims files on the sync thread, if there are enough full ones.
     void scheduleIfUseful() {
+        usedSpare = config.usedSpare(wal.sizeBytes());
         if (isScheduled || !config.shouldReclaim(wal.fullFileCount(), logsInWal.size())) return;
         isScheduled = true;
-        logDir.fileIoExecutor().runOnSyncThread(this::reclaim);
+        start();
+    }
+
+    private void start() {
+        logDir.pace().start("reclaim", this);
     }
 
     /// The segments of a log that must be synced before frames of the write-ahead log are released.
@@ -102,37 +113,68 @@ final class WalReclaimer {
             long end,
             int truncationCount) {}
 
-    /// Reclaims all files that are full now.
+    /// The reclaiming of all frames up to `lastFrame`.
+    ///
+    /// @param unsynced the rest of `logs`
+    private record Round(long lastFrame, List<SegmentsToSync> logs, ArrayDeque<SegmentsToSync> unsynced) {}
+
+    /// Completes the round in progress, or a new round, without pauses.
     synchronized void reclaim() {
-        var logsToSync = new ArrayList<>(unsyncedSegments);
-        long lastFrame;
-        try (WalLock.Held _ = lock.acquire()) {
-            isScheduled = false;
-            isPostponed = false;
-            if (logDir.health().failure() != null) return;
-            lastFrame = wal.lastFullFrame();
-            logsToSync.addAll(takeSegmentsToSync(lastFrame));
-        }
-        unsyncedSegments = logsToSync;
+        while (step()) {}
+    }
+
+    /// Exceeds 1 if the round would not end before three quarters of the spare space are used.
+    @Override
+    public synchronized double urgency() {
+        double unsynced = round == null
+                ? 1
+                : (double) round.unsynced().size() / Math.max(1, round.logs().size());
+        return 4 * usedSpare - 2 * (1 - unsynced);
+    }
+
+    @Override
+    public synchronized boolean step() {
+        if (logDir.health().failure() != null) return false;
+        var current = round == null ? beginRound() : round;
+        round = current;
         try {
-            syncSegmentsAndCheckpoint(logsToSync);
+            syncNext(current.unsynced(), urgency() > 1 ? URGENT_LOGS_PER_STEP : 1);
+            if (!current.unsynced().isEmpty()) return true;
+            checkpoint(current.logs());
+            endRound(current);
         } catch (TransientDiskException e) {
-            LOG.debug("{}: segments or checkpoints are not synced; the write-ahead log is kept", logDir.path(), e);
-            logDir.diskSpace().onTransientFailure(e);
-            try (WalLock.Held _ = lock.acquire()) {
-                isScheduled = true;
-                isPostponed = true;
-            }
-            logDir.fileIoExecutor().runOnSyncThreadLater(RETRY_MS, this::reclaim);
-            return;
+            postpone(e);
         } catch (IOException e) {
             logDir.health().fail(e);
-            return;
         }
-        unsyncedSegments = List.of();
+        return false;
+    }
+
+    private Round beginRound() {
         try (WalLock.Held _ = lock.acquire()) {
-            wal.release(lastFrame);
+            var logs = takeSegmentsToSync(wal.lastFullFrame());
+            return new Round(wal.lastFullFrame(), logs, new ArrayDeque<>(logs));
         }
+    }
+
+    private void endRound(Round ended) {
+        round = null;
+        try (WalLock.Held _ = lock.acquire()) {
+            wal.release(ended.lastFrame());
+            isScheduled = false;
+            isPostponed = false;
+            scheduleIfUseful();
+        }
+    }
+
+    private void postpone(TransientDiskException cause) {
+        LOG.debug("{}: segments or checkpoints are not synced; the write-ahead log is kept", logDir.path(), cause);
+        logDir.diskSpace().onTransientFailure(cause);
+        try (WalLock.Held _ = lock.acquire()) {
+            isScheduled = true;
+            isPostponed = true;
+        }
+        logDir.fileIoExecutor().runOnSyncThreadLater(RETRY_MS, this::start);
     }
 
     private List<SegmentsToSync> takeSegmentsToSync(long lastFrame) {
@@ -152,11 +194,21 @@ final class WalReclaimer {
         return logsToSync;
     }
 
-    private void syncSegmentsAndCheckpoint(List<SegmentsToSync> logsToSync) throws IOException {
-        for (var entry : logsToSync) {
-            segmentSync.syncOneByOne(entry.segments());
-            if (entry.hasNewFiles()) segmentSync.syncDirectory(entry.log().dir());
-        }
+    private void syncNext(ArrayDeque<SegmentsToSync> unsynced, int count) throws IOException {
+        var next = unsynced.stream().limit(count).toList();
+        logDir.disk()
+                .syncFiles(next.stream()
+                        .flatMap(entry -> entry.segments().stream())
+                        .toList());
+        logDir.disk()
+                .syncDirectories(next.stream()
+                        .filter(SegmentsToSync::hasNewFiles)
+                        .map(entry -> entry.log().dir())
+                        .toList());
+        next.forEach(_ -> unsynced.remove());
+    }
+
+    private void checkpoint(List<SegmentsToSync> logsToSync) throws IOException {
         try (WalLock.Held _ = lock.acquire()) {
             for (var entry : logsToSync) {
                 entry.log().onNamesSynced(entry.createdFileCount());

@@ -10,6 +10,7 @@ import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskFullException;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
@@ -48,7 +49,12 @@ class DormantCheckpointTest {
     @BeforeEach
     void open() throws IOException {
         disk.createDirectories(DIR);
-        checkpoints = new OffsetCheckpoints(disk, DIR, fileIo, new DiskSpace(DIR, disk, fileIo, 0));
+        checkpoints = new OffsetCheckpoints(
+                disk,
+                DIR,
+                fileIo,
+                new DiskSpace(DIR, disk, fileIo, 0),
+                new DiskPace(new TestClock(), fileIo, () -> false));
     }
 
     private void goDormant(long startOffset) throws IOException {
@@ -135,7 +141,12 @@ class DormantCheckpointTest {
                 return super.openToAppend(file);
             }
         };
-        checkpoints = new OffsetCheckpoints(full, DIR, fileIo, new DiskSpace(DIR, disk, fileIo, 0));
+        checkpoints = new OffsetCheckpoints(
+                full,
+                DIR,
+                fileIo,
+                new DiskSpace(DIR, disk, fileIo, 0),
+                new DiskPace(new TestClock(), fileIo, () -> false));
         goDormant(3);
         open();
         assertEquals(3, checkpoints.startOffset(ORDERS));

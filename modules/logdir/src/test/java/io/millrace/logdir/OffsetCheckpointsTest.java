@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
@@ -38,7 +39,12 @@ class OffsetCheckpointsTest {
     }
 
     private OffsetCheckpoints open(Disk seenDisk) throws IOException {
-        return new OffsetCheckpoints(seenDisk, DIR, fileIo, new DiskSpace(DIR, disk, fileIo, 0));
+        return new OffsetCheckpoints(
+                seenDisk,
+                DIR,
+                fileIo,
+                new DiskSpace(DIR, disk, fileIo, 0),
+                new DiskPace(new TestClock(), fileIo, () -> false));
     }
 
     private String file(String name) throws IOException {

@@ -22,7 +22,8 @@ record NodeFiles(NodeConfig config, NodeIdentity identity, LocalDisk disk) {
         try {
             var limits = LogDirLimits.DEFAULT
                     .withReserveBytes(config.reserveBytes())
-                    .withMaxOpenFiles(config.maxOpenLogFiles());
+                    .withMaxOpenFiles(config.maxOpenLogFiles())
+                    .withMaxUnwrittenBytes(config.maxUnwrittenBytes());
             var producers = config.producerBudget(metrics, clock.monotonicNs());
             return LogDirectories.open(
                     config.logDirs(),

@@ -187,6 +187,7 @@ final class FollowerState {
         boolean needsSpace = fetched.records().hasRemaining() || !isInSync();
         if (needsSpace && !partition.takesRecords()) return new Action.Backoff(log.refusalReason());
         failures = 0;
+        if (needsSpace && log.isDiskBehind()) return new Action.Backoff("the disk lags behind");
         long previousEnd = log.endOffset();
         var failure = append(fetched.records(), fetched.age());
         if (failure != null) return failure;

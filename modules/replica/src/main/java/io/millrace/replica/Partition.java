@@ -462,14 +462,14 @@ public final class Partition implements Replica {
         return log.durableEnd();
     }
 
-    /// When the last batch was appended, on the monotonic clock; see [Log#lastAppendNs].
-    public long lastAppendNs() {
-        return log.lastAppendNs();
-    }
-
     @Override
     public boolean takesRecords() {
         return TopicNameRules.isInternal(topic) ? log.takesInternalRecords() : log.takesRecords();
+    }
+
+    /// See [Log#producerPauseNs].
+    public long producerPauseNs(int batchBytes) {
+        return log.producerPauseNs(batchBytes);
     }
 
     @Override

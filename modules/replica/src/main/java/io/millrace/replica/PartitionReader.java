@@ -326,4 +326,9 @@ public final class PartitionReader {
         boolean isDeleted = log.isUsable() && offset < log.startOffset();
         return isDeleted ? deletedLocally() : RETRY_ELSEWHERE;
     }
+
+    /// When the last batch was appended, on the monotonic clock; see [Log#lastAppendNs].
+    public long lastAppendNs() {
+        return log.lastAppendNs();
+    }
 }

@@ -102,7 +102,7 @@ class HeldTombstonesTest extends ReplicationTest {
 
     @Test
     void aMoveKeepsTheAgeOfTheRecords() {
-        long appendedNs = partition().lastAppendNs();
+        long appendedNs = partition().reader().lastAppendNs();
         pass(60_000);
         var target = otherLogDir();
         assertEquals(
@@ -111,7 +111,7 @@ class HeldTombstonesTest extends ReplicationTest {
         for (int i = 0; i < 20; i++) pass(100);
 
         assertEquals(target, partition().logDir());
-        assertEquals(appendedNs, partition().lastAppendNs());
+        assertEquals(appendedNs, partition().reader().lastAppendNs());
     }
 
     private Path otherLogDir() {

@@ -86,7 +86,7 @@ public class ShardFixture implements AutoCloseable {
                 metrics,
                 files,
                 () -> new Uuid(7, clock.monotonicNs()),
-                LogDirLimits.DEFAULT.withReserveBytes(0));
+                LogDirLimits.DEFAULT.withReserveBytes(0).withMaxUnwrittenBytes(16 << 20));
         this.logDirectory = LogDirectory.open(dir, new NodeIdentity("the-cluster", NODE), dependencies);
         var reader = new KafkaRecordReader(1 << 20);
         this.shardContext = new ShardContext(

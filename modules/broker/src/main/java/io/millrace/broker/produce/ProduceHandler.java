@@ -79,6 +79,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
     /// @param isFromNode      whether a node of the cluster sends the request
     /// @param takesOnlyDuplicates see [PrivateTag#ONLY_DUPLICATES]
     private record RequestOptions(
+            RequestContext context,
             AppendOptions appendOptions,
             @Nullable String transactionalId,
             short version,
@@ -131,6 +132,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         var options = new AppendOptions(acks, request.timeoutMs());
         var ownOptions = isFromNode ? options.fromNode() : options;
         var requestOptions = new RequestOptions(
+                context,
                 ownOptions,
                 request.transactionalId(),
                 context.version(),
@@ -254,6 +256,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         }
         if (request.takesOnlyDuplicates() && partition.isLeader() && !isDuplicate(partition, records))
             return Promise.completed(refused(Errors.UNKNOWN_PRODUCER_ID, release));
+        long pauseNs = partition.producerPauseNs(records.remaining());
+        if (pauseNs > 0)
+            Shards.execute(
+                    request.context().shard(),
+                    () -> request.context().connection().pauseRequests(pauseNs));
         return request.isFromNode() && areDelayed(partition, records)
                 ? DelayedAppends.of(partition).appendFromNode(records, options, release)
                 : partition.append(records, options, release);

@@ -391,4 +391,16 @@ class ProduceHandlerTest {
         assertEquals(List.of("1: NOT_LEADER_OR_FOLLOWER at -1"), results(produce(1, orders(batchFor(1, 10))), 13));
         assertTrue(other.isReleased());
     }
+
+    @Test
+    void aProducerPausesWhenTheDiskLagsBehindThePageCache() {
+        fixture.createOrders(2);
+        int requests = 0;
+        for (; producer.pauseNs == 0 && requests < 100; requests++) {
+            context = fixture.requestContext(ApiKeys.PRODUCE, 13, producer, new TestFrame(ByteBuffer.allocate(0)));
+            produce(0, orders(batchFor(1, 1_000_000)));
+            fixture.runLoops();
+        }
+        assertEquals(10, requests, "after half of the limit");
+    }
 }

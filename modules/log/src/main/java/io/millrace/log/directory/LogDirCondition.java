@@ -26,6 +26,12 @@ final class LogDirCondition {
 
     static void registerMetrics(LogDirContext context, Metrics metrics) {
         metrics.gauge(
+                "millrace_disk_unwritten_bytes",
+                "Bytes of segments that wait in the page cache to be written to the disk",
+                context.writeBack()::backlogBytes,
+                "dir",
+                context.path().toString());
+        metrics.gauge(
                 "millrace_disk_failed",
                 "Whether a write or sync has failed, so that nothing is written until the next start: 0 or 1",
                 () -> of(context).state() == LogDirStatus.State.FAILED ? 1 : 0,

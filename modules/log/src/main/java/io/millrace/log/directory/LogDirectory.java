@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.FileCountingDisk;
 import io.millrace.disk.FileIoExecutor;
@@ -27,6 +28,7 @@ import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.logdir.PostponedReplay;
 import io.millrace.logdir.WalReplay;
+import io.millrace.logdir.WriteBack;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.LongestWaits;
 import io.millrace.model.PartitionId;
@@ -79,7 +81,8 @@ public final class LogDirectory implements AutoCloseable {
     private LogDirectory(Path dir, LogDirDependencies dependencies, LockedLogDir lockedDir) throws IOException {
         this.dir = dir;
         var health = new LogDirHealth(dir);
-        var stallDetector = new StallDetector(dependencies.clock());
+        var clock = dependencies.clock();
+        var stallDetector = new StallDetector(clock);
         var monitoredDisk = new StallMonitoringDisk(dependencies.disk(), stallDetector);
         var countingDisk = new FileCountingDisk(new SyncMonitoringDisk(monitoredDisk, health::fail));
         this.disk = countingDisk;
@@ -87,15 +90,17 @@ public final class LogDirectory implements AutoCloseable {
         this.lockedDir = lockedDir;
         this.space =
                 new DiskSpace(dir, disk, fileIoExecutor, dependencies.limits().reserveBytes());
-        this.checkpoints = new OffsetCheckpoints(disk, dir, fileIoExecutor, space);
+        var priority = new CommitPriority(clock.monotonicNs(), fileIoExecutor);
+        var pace = new DiskPace(clock, fileIoExecutor, () -> !priority.isIdle(clock.monotonicNs()));
+        this.checkpoints = new OffsetCheckpoints(disk, dir, fileIoExecutor, space, pace);
         var metrics = LogDirMetrics.of(dependencies.metrics(), dir);
-        this.uptimeClock = new UptimeClock(disk, dir, dependencies.clock(), fileIoExecutor);
+        this.uptimeClock = new UptimeClock(disk, dir, clock, fileIoExecutor);
         var openFiles = new OpenFileLimit(countingDisk, dependencies.limits().maxOpenFiles());
         openFiles.registerMetrics(dependencies.metrics(), dir);
         this.context = new LogDirContext(
                 dir,
                 disk,
-                dependencies.clock(),
+                clock,
                 fileIoExecutor,
                 checkpoints,
                 uptimeClock,
@@ -103,7 +108,9 @@ public final class LogDirectory implements AutoCloseable {
                 health,
                 stallDetector,
                 openFiles,
-                new CommitPriority(dependencies.clock().monotonicNs(), fileIoExecutor),
+                priority,
+                pace,
+                new WriteBack(disk, pace, dependencies.limits().maxUnwrittenBytes()),
                 dependencies.producerBudget(),
                 metrics);
         this.cleaner = new LogCleaner(context, dependencies.metrics());

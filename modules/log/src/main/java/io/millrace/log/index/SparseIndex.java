@@ -92,9 +92,10 @@ public abstract class SparseIndex {
         try (var file = disk.openToAppend(path)) {
             long end = (long) writtenEntries * entryBytes;
             if (file.sizeBytes() < end) throw new DamagedIndexException(path);
-            if (file.sizeBytes() != end) file.truncate(end);
+            // Flushes have written a part of the tail already. Freeing their blocks would wait for the disk.
+            if (file.sizeBytes() > end + tail.position()) file.truncate(end);
             int added = tailCount();
-            file.append(new ByteBuffer[] {tail.flip()}, 1);
+            file.write(tail.flip(), end);
             writtenEntries += added;
             tail.clear();
         }

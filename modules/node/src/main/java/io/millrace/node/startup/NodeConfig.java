@@ -108,6 +108,13 @@ public record NodeConfig(
         return Math.clamp(available * 3 / 4 / logDirs.size(), MIN_OPEN_LOG_FILES, MAX_OPEN_LOG_FILES);
     }
 
+    /// How much each log directory may leave unwritten in the page cache. With the launcher's heap, all together
+    /// take 3%
+    /// of the memory; Linux begins to write in bulk at 10%.
+    public long maxUnwrittenBytes() {
+        return Math.clamp(Runtime.getRuntime().maxMemory() / 4 / logDirs.size(), 32L << 20, 1L << 30);
+    }
+
     /// How many requests the REST API may have at once; most of them wait for messages. They take at most a
     /// quarter of the heap, and three fifths of the file descriptors.
     public int maxHttpRequests() {

@@ -346,7 +346,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         }
         isLoaded = true;
         setup.memory().warnIfFull(stateMachine);
-        clock.start(partition.lastAppendNs());
+        clock.start(partition.reader().lastAppendNs());
         host.onReplayed(kind.loadedCommand(shard), partition.highWatermark());
         partition.addListener(partitionListener);
         LOG.debug("the coordinator on partition {}-{} is loaded", kind.topic(), index);

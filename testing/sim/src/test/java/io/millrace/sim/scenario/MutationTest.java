@@ -40,8 +40,8 @@ class MutationTest {
                         "reuse the write-ahead log before the segments are synced",
                         "R1 R13",
                         "logdir.WalReclaimer",
-                        "syncSegmentsAndCheckpoint",
-                        new RemoveCall("syncOneByOne")),
+                        "syncNext",
+                        new RemoveCall("syncFiles")),
                 new Mutation("continue after a failed sync", "R15", "disk.LogDirHealth", "fail", new EmptyBody()),
                 new Mutation(
                         "accept batches with a wrong checksum",

@@ -1,0 +1,106 @@
+package io.millrace.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.disk.DiskFile;
+import io.millrace.disk.ForwardingDisk;
+import io.millrace.logdir.CommitPriority;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Segments are written to the disk as they grow.
+class WriteBackTest {
+    private static final int RANGE_BYTES = CommitPriority.CHUNK_BYTES;
+
+    private long writtenBytes;
+    private long writtenBeforeSync = -1;
+    private boolean isBroken;
+
+    private LogFixture rig(String... settings) {
+        var rig = new LogFixture(settings);
+        rig.maxUnwrittenBytes = 16 * RANGE_BYTES;
+        rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public DiskFile openToRead(Path path) throws IOException {
+                return new ForwardingFile(super.openToRead(path)) {
+                    @Override
+                    public void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {
+                        if (isBroken) throw new IOException("the disk is broken");
+                        assertEquals(writtenBytes, positionBytes);
+                        assertTrue(lengthBytes <= RANGE_BYTES && positionBytes + lengthBytes <= sizeBytes());
+                        writtenBytes += lengthBytes;
+                    }
+
+                    @Override
+                    public void sync() throws IOException {
+                        writtenBeforeSync = writtenBytes;
+                        super.sync();
+                    }
+                };
+            }
+        };
+        return rig;
+    }
+
+    private static void append(LogFixture rig, int ranges) throws IOException {
+        for (int i = 0; i < 16 * ranges; i++) {
+            rig.log().append(LogFixture.batch(1, RANGE_BYTES / 16, 1), 1);
+            rig.log().write();
+            rig.work.runCommits();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fsync", "page-cache"})
+    void aFlushHasLessThanARangeLeftToWrite(String durability) throws IOException {
+        var rig = rig("durability", durability);
+        var log = rig.open();
+        append(rig, 3);
+        log.roll();
+        rig.work.runCommitsAndSyncs();
+
+        assertEquals(log.endOffset(), log.recoveryPoint());
+        assertTrue(log.sizeBytes() - writtenBeforeSync < RANGE_BYTES);
+    }
+
+    /// The next sync would succeed, and the only copy, in the write-ahead log, would be released.
+    @Test
+    void aFailedWriteBackTakesTheDirectoryOffline() throws IOException {
+        var rig = rig();
+        var log = rig.open();
+        append(rig, 1);
+        isBroken = true;
+        rig.work.runCommitsAndSyncs();
+
+        assertTrue(rig.logDirectory().hasFailed());
+        rig.kill();
+        rig.disk.losePower(new Random(1));
+        assertEquals(log.endOffset(), rig.open().endOffset());
+    }
+
+    @Test
+    void aDiskThatLagsSlowsLargeBatchesFirstAndFollowersLast() throws IOException {
+        var rig = rig("durability", "page-cache");
+        var log = rig.open();
+        append(rig, 7);
+        assertEquals(0, log.producerPauseNs(1 << 20));
+
+        append(rig, 5);
+        assertTrue(log.producerPauseNs(64 << 10) > 0);
+        assertEquals(0, log.producerPauseNs(1 << 10));
+        assertFalse(log.isDiskBehind());
+
+        append(rig, 5);
+        assertTrue(log.producerPauseNs(100) > 0 && log.isDiskBehind());
+
+        rig.work.runCommitsAndSyncs();
+        assertEquals(0, log.producerPauseNs(1 << 20));
+        assertFalse(log.isDiskBehind());
+    }
+}
