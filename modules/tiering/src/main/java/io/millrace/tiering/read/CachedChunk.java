@@ -1,12 +1,14 @@
 package io.millrace.tiering.read;
 
 import io.millrace.disk.DiskFile;
+import io.millrace.disk.DiskPace;
 import io.millrace.disk.FileSlice;
 import io.millrace.disk.PinnedFile;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.index.BatchPosition;
 import io.millrace.log.read.LogSlice;
 import io.millrace.log.segment.BatchCursor;
+import io.millrace.logdir.CommitPriority;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.RemoteReader;
 import io.millrace.tiering.access.ScratchFiles;
@@ -16,6 +18,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The batches of a chunk in a file without a name, from which they are sent like those of a segment. The file has
 /// just been written or read, so reading it does not wait for the disk.
@@ -24,14 +28,24 @@ final class CachedChunk {
     /// About so many bytes lie between two batches whose positions are kept.
     private static final int MARK_SPACING_BYTES = 4 << 10;
 
+    private static final Logger LOG = LoggerFactory.getLogger(CachedChunk.class);
+
     private final PinnedFile file;
     private final Chunk chunk;
     private final List<AbortedTransaction> aborted;
     private final long[] markOffsets;
     private final int[] markPositions;
+    private final DiskPace pace;
+    private boolean isWrittenBack;
 
     private CachedChunk(
-            PinnedFile file, Chunk chunk, List<AbortedTransaction> aborted, long[] markOffsets, int[] markPositions) {
+            PinnedFile file,
+            Chunk chunk,
+            List<AbortedTransaction> aborted,
+            long[] markOffsets,
+            int[] markPositions,
+            DiskPace pace) {
+        this.pace = pace;
         this.file = file;
         this.chunk = chunk;
         this.aborted = aborted;
@@ -40,7 +54,7 @@ final class CachedChunk {
     }
 
     /// Writes the batches to `file`, which it owns from then on. Blocks.
-    static CachedChunk write(Chunk chunk, ChunkContent content, DiskFile file) throws IOException {
+    static CachedChunk write(Chunk chunk, ChunkContent content, DiskFile file, DiskPace pace) throws IOException {
         var records = content.records();
         var offsets = new long[chunk.recordBytes() / MARK_SPACING_BYTES + 1];
         var positions = new int[offsets.length];
@@ -61,7 +75,7 @@ final class CachedChunk {
             throw e;
         }
         return new CachedChunk(
-                pinned, chunk, content.aborted(), Arrays.copyOf(offsets, count), Arrays.copyOf(positions, count));
+                pinned, chunk, content.aborted(), Arrays.copyOf(offsets, count), Arrays.copyOf(positions, count), pace);
     }
 
     /// The batches from the request's first offset on, which is before the end of the chunk. Null if the first
@@ -106,6 +120,27 @@ final class CachedChunk {
         }
         throw new IOException(
                 "a downloaded chunk has no batch after offset %d: %s".formatted(offset, cursor.problem()));
+    }
+
+    /// Has the file written to the disk in the background, unless it is closed before.
+    void writeBack() {
+        if (isWrittenBack) return;
+        isWrittenBack = true;
+        for (int at = 0; at < chunk.recordBytes(); at += CommitPriority.CHUNK_BYTES) {
+            int positionBytes = at;
+            pace.flush(() -> writeBack(positionBytes));
+        }
+    }
+
+    private void writeBack(int positionBytes) {
+        if (!file.tryPin()) return;
+        try {
+            file.file().writeBack(positionBytes, CommitPriority.CHUNK_BYTES, true);
+        } catch (IOException e) {
+            LOG.warn("a downloaded chunk could not be written to the disk", e);
+        } finally {
+            file.unpin();
+        }
     }
 
     /// The file is closed when the slices that are being sent have been released too.

@@ -32,6 +32,12 @@ final class ChunkCache {
     /// A small chunk counts as this part of a full chunk, which limits the number of open files.
     private static final int SMALLEST_PART = 4;
 
+    /// A single reader leaves this part of the cache behind it.
+    private static final int FINISHED_PART = 16;
+
+    /// Beyond this part of the cache, chunks are written to the disk at its pace, before the kernel does so at once.
+    private static final int UNWRITTEN_PART = 4;
+
     private static final class Entry {
 
         private final CachedChunk chunk;
@@ -55,6 +61,7 @@ final class ChunkCache {
 
     private final StoreAccess access;
     private final long maxBytes;
+    private final FinishedChunks<ChunkLocation> finished;
     private final LinkedHashMap<ChunkLocation, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     /// The chunks that are being read ahead, and that no reader waits for.
@@ -67,6 +74,8 @@ final class ChunkCache {
     ChunkCache(StoreAccess access, long maxBytes) {
         this.access = access;
         this.maxBytes = maxBytes;
+        int chunks = Math.clamp(maxBytes / access.config().sizes().chunkBytes(), 1, Integer.MAX_VALUE);
+        this.finished = new FinishedChunks<>(Math.max(2, chunks / FINISHED_PART), chunks, access.nowNs());
     }
 
     boolean contains(ChunkLocation location) {
@@ -88,12 +97,21 @@ final class ChunkCache {
                 entry.readBytes = Math.max(1, end);
                 entry.heldUntilNs = entry.usedNs + (end == location.chunk().recordBytes() ? 0 : NEXT_READ_NS);
             }
+            finished.onNeeded(location, entry.usedNs);
+            if (end == location.chunk().recordBytes()) onFinished(location);
             return slice;
         } catch (IOException e) {
             entries.remove(location);
             evict(location, entry);
             throw e;
         }
+    }
+
+    private void onFinished(ChunkLocation location) {
+        var unneeded = finished.onFinished(location, access.nowNs());
+        if (unneeded == null) return;
+        var entry = entries.remove(unneeded);
+        if (entry != null) evict(unneeded, entry);
     }
 
     /// Makes room for a chunk. Then either [#add] or [#cancel] has to follow.
@@ -103,6 +121,7 @@ final class ChunkCache {
     boolean reserve(ChunkLocation location, boolean isReadAhead) {
         long bytes = weight(location);
         long nowNs = access.nowNs();
+        finished.onNeeded(location, nowNs);
         if (isReadAhead && bytesInUse(nowNs) + bytes > maxBytes / 2) return false;
         makeRoom(bytes, entry -> !isInUse(entry, nowNs));
         if (!isReadAhead) makeRoom(bytes, entry -> entry.isReadAhead);
@@ -145,10 +164,15 @@ final class ChunkCache {
         count(-weight(location));
     }
 
-    /// Evicts the chunks that have not been read for a while.
+    /// Evicts the chunks that have not been read for a while, and has the older of the rest written back.
     void expire() {
         long nowNs = access.nowNs();
         evictIf(entry -> nowNs - entry.usedNs >= KEEP_NS);
+        long newerBytes = 0;
+        for (var entry : entries.sequencedEntrySet().reversed()) {
+            if (newerBytes > maxBytes / UNWRITTEN_PART) entry.getValue().chunk.writeBack();
+            newerBytes += entry.getKey().chunk().recordBytes();
+        }
     }
 
     void clear() {

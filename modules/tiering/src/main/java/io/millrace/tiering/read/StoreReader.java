@@ -126,8 +126,9 @@ public final class StoreReader implements RemoteReader {
 
     private Task<CachedChunk> download(Partition partition, ChunkLocation location) {
         var file = access.scratchFiles().next(partition);
+        var pace = partition.tiers().local().pace();
         var download = downloads.download(
-                partition.id(), location, content -> CachedChunk.write(location.chunk(), content, file.create()));
+                partition.id(), location, content -> CachedChunk.write(location.chunk(), content, file.create(), pace));
         return download.onSuccess(chunk -> cache.add(location, chunk)).onFailure(_ -> cache.cancel(location));
     }
 
