@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SlowCommits {
 
     /// A commit is slow if it takes this much longer than [#TOLERATED_FACTOR] times a quick commit.
-    private static final long TOLERATED_NS = TimeUnit.MILLISECONDS.toNanos(3);
+    private static final long TOLERATED_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int TOLERATED_FACTOR = 3;
 
     /// With these steps, the estimate settles where a tenth of the commits are quicker.
