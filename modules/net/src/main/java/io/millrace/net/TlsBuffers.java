@@ -16,15 +16,23 @@ record TlsBuffers(ByteBuffer input, ByteBuffer overflow, ByteBuffer output) {
     static final int MAX_RECORD_BYTES = 5 + (16 << 10) + (2 << 10);
 
     private static final int INPUT_BYTES = 256 << 10;
-    private static final int OUTPUT_RECORDS = 5;
 
-    /// What fits into the output, although the engine does not quite fill its records.
-    static final int OUTPUT_DATA_BYTES = OUTPUT_RECORDS * 16_000;
+    /// The data that surely fits into a record, in bytes: the engine does not quite fill its records.
+    static final int RECORD_DATA_BYTES = 16_000;
+
+    private static final int CLIENT_RECORDS_PER_WRITE = 5;
+    private static final int NODE_RECORDS_PER_WRITE = 17;
 
     static TlsBuffers allocate() {
         return new TlsBuffers(
                 ByteBuffer.allocate(INPUT_BYTES),
                 ByteBuffer.allocate(MAX_RECORD_BYTES),
-                ByteBuffer.allocate(OUTPUT_RECORDS * MAX_RECORD_BYTES));
+                ByteBuffer.allocate(NODE_RECORDS_PER_WRITE * MAX_RECORD_BYTES));
+    }
+
+    /// How many records go to the socket with one system call. A connection keeps what the socket does not accept, and
+    /// thousands of clients may stop reading. Nodes are few.
+    static int recordsPerWrite(Traffic traffic) {
+        return traffic == Traffic.CLIENTS ? CLIENT_RECORDS_PER_WRITE : NODE_RECORDS_PER_WRITE;
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// Encrypts the bytes of a connection with TLS.
 ///
 /// Reads and writes go through the buffers of the loop ([TlsBuffers]). The connection keeps only what is left
-/// over: a partial record, decrypted bytes that did not fit into the reader's buffer, and up to five records that
+/// over: a partial record, decrypted bytes that did not fit into the reader's buffer, and the part of a write that
 /// the socket did not accept. An idle connection keeps none of these.
 ///
 /// The handshake is part of reading: [#read] returns 0 until it is complete. Its key operations run on other
@@ -42,6 +42,7 @@ final class TlsTransport implements Transport {
     private final Executor keyOperations;
     private final ChunkPool pool;
     private final TlsBuffers buffers;
+    private final int recordsPerWrite;
 
     /// Encrypted bytes that are not decrypted yet.
     private ByteBuffer received = NO_BYTES;
@@ -82,6 +83,7 @@ final class TlsTransport implements Transport {
         this.pool = driver.pool(traffic);
         this.keyOperations = keyOperations;
         buffers = driver.tlsBuffers();
+        recordsPerWrite = TlsBuffers.recordsPerWrite(traffic);
         engine.beginHandshake();
         boolean isClient = engine.getUseClientMode();
         hasTlsPeer = isClient;
@@ -228,7 +230,7 @@ final class TlsTransport implements Transport {
     public int write(ByteBuffer source) throws IOException {
         int first = source.position();
         while (source.hasRemaining() && source.position() - first < MAX_WRITE_BYTES && flush()) {
-            var output = buffers.output().clear();
+            var output = buffers.output().clear().limit(recordsPerWrite * TlsBuffers.MAX_RECORD_BYTES);
             while (source.hasRemaining() && output.remaining() >= TlsBuffers.MAX_RECORD_BYTES) encrypt(source, output);
             writeToSocket(output.flip());
         }
@@ -237,7 +239,7 @@ final class TlsTransport implements Transport {
 
     @Override
     public int maxGatheredBytes() {
-        return TlsBuffers.OUTPUT_DATA_BYTES;
+        return recordsPerWrite * TlsBuffers.RECORD_DATA_BYTES;
     }
 
     private SSLEngineResult encrypt(ByteBuffer source, ByteBuffer output) throws SSLException {
