@@ -191,9 +191,14 @@ final class SocketConnection extends SelectionHandler implements Connection {
     void checkTimeouts(long nowNs) {
         if (closed) return;
         receiver.moveWaitingFrames();
+        // what the peer has sent while this loop was blocked is still in the socket
+        if (exceededTimeout(nowNs) != null) onReady(SelectionKey.OP_READ);
+        if (exceededTimeout(nowNs) instanceof ClosingCause cause) close(cause);
+    }
+
+    private @Nullable ClosingCause exceededTimeout(long nowNs) {
         boolean maySendRequests = !isOutbound && !waitsForMemory && !isPaused();
-        var exceeded = timeouts.check(transport, pendingClose, maySendRequests, mayRead(), nowNs);
-        if (exceeded != null) close(exceeded);
+        return timeouts.check(transport, pendingClose, maySendRequests, mayRead(), nowNs);
     }
 
     /// Closes the connection because of a request that gets no response. Those before it are answered first, for

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -186,6 +187,32 @@ class NetLimitsTest {
             for (int i = 0; i < 4; i++) pass(server, clock, 20_000);
             assertTrue(owed.isEnded());
             assertTrue(busy.isEnded());
+        }
+    }
+
+    @Test
+    void aBlockedLoopDoesNotBlamePeersWhoseBytesItHasNotRead() throws Exception {
+        var clock = new TestClock();
+        var limits = new TestLimits()
+                .deadlines(Duration.ofSeconds(60), Duration.ofSeconds(30))
+                .build();
+        try (var server = new TestServer(1, limits, clock, (_, frame) -> TestServer.echo(frame));
+                var betweenFrames = server.connect();
+                var withinFrame = server.connect()) {
+            echo(betweenFrames);
+            withinFrame.out.writeInt(4);
+            TestServer.await("the size", () -> server.received() == 12);
+            var blocking = new FutureTask<Void>(() -> {
+                betweenFrames.send(7);
+                withinFrame.out.writeInt(8);
+                clock.advanceMs(61_000);
+                return null;
+            });
+            var loop = server.loops.get(0);
+            loop.execute(() -> loop.atIterationEnd(blocking));
+            blocking.get();
+            assertEquals(7, betweenFrames.receiveNumber());
+            assertEquals(8, withinFrame.receiveNumber());
         }
     }
 
