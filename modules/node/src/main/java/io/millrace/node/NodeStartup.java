@@ -220,7 +220,7 @@ final class NodeStartup {
         var loops = resources.push(
                 EventLoopGroup.startWithControlLoop(config.loopCount(), clock, config.netLimits(), metrics));
         progress.setLogDir(logDirectories::status);
-        BlockedLoops.watch(loops, logDirectories::status);
+        BlockedLoops.watch(loops, logDirectories::stallReason);
         return new LocalParts(
                 config,
                 credentials,

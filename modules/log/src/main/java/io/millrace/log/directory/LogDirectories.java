@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -322,6 +323,16 @@ public final class LogDirectories implements AutoCloseable {
                 .filter(status -> status.state() == LogDirStatus.State.STALLED)
                 .findFirst()
                 .orElseGet(() -> spaceStatus(usable));
+    }
+
+    /// Which disk does not respond at this moment; empty if all respond, even if one of them is on probation.
+    public Optional<String> stallReason() {
+        for (var directory : all()) {
+            var status = directory.status();
+            if (status.state() == LogDirStatus.State.STALLED
+                    && directory.stallDetector().isStalled()) return Optional.of(status.reason());
+        }
+        return Optional.empty();
     }
 
     /// The waits for the slowest disk since the last call.

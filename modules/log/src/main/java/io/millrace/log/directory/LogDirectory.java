@@ -254,6 +254,10 @@ public final class LogDirectory implements AutoCloseable {
         return hasSpace() && !hasFailed() ? waits : LongestWaits.NONE;
     }
 
+    StallDetector stallDetector() {
+        return context.stallDetector();
+    }
+
     /// Whether the disk has space, and responds.
     public boolean takesRecords() {
         return hasSpace() && !hasFailed() && !context.stallDetector().isStalled();

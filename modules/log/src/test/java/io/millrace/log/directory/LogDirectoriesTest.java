@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.Uuid;
@@ -108,6 +109,21 @@ class LogDirectoriesTest {
             }
         }
         throw new AssertionError("no partition is in " + dir);
+    }
+
+    @Test
+    void aDiskOnProbationIsNoReasonToDisconnectClients() throws IOException {
+        try (var directories = open(MAIN, SECOND)) {
+            try (var _ = directories.all().get(1).stallDetector().begin()) {
+                for (int i = 0; i < 5; i++) {
+                    assertEquals(Optional.empty(), directories.stallReason());
+                    clock.advance(500);
+                }
+                assertEquals(Optional.of("the disk of /second does not respond"), directories.stallReason());
+            }
+            assertEquals(Optional.empty(), directories.stallReason());
+            assertEquals(LogDirStatus.State.STALLED, directories.status().state());
+        }
     }
 
     @Test

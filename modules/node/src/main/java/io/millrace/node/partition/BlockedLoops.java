@@ -1,14 +1,17 @@
 package io.millrace.node.partition;
 
-import io.millrace.model.LogDirStatus;
 import io.millrace.net.EventLoopGroup;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Disconnects clients while event loops wait for a disk that does not respond. By then other nodes lead the
 /// partitions that they can lead, but the blocked loops cannot tell the clients. Runs on the control loop.
+///
+/// A disk that responds again has much to write, and may hold up a loop for a moment. That loop goes on to answer
+/// its clients, so they stay connected.
 public final class BlockedLoops {
 
     /// Other loops do not wait any longer for a loop whose thread they share.
@@ -20,28 +23,27 @@ public final class BlockedLoops {
     private static final Duration MAX_ITERATION = Duration.ofMillis(500);
 
     private final EventLoopGroup loops;
-    private final Supplier<LogDirStatus> logDir;
+    private final Supplier<Optional<String>> stallReason;
     private boolean wereBlocked;
 
-    private BlockedLoops(EventLoopGroup loops, Supplier<LogDirStatus> logDir) {
+    private BlockedLoops(EventLoopGroup loops, Supplier<Optional<String>> stallReason) {
         this.loops = loops;
-        this.logDir = logDir;
+        this.stallReason = stallReason;
     }
 
     /// Starts to check the loops.
     ///
-    /// @param logDir the current status of the log directory
-    public static void watch(EventLoopGroup loops, Supplier<LogDirStatus> logDir) {
-        loops.control().execute(new BlockedLoops(loops, logDir)::check);
+    /// @param stallReason which disk does not respond at the moment; empty if all respond
+    public static void watch(EventLoopGroup loops, Supplier<Optional<String>> stallReason) {
+        loops.control().execute(new BlockedLoops(loops, stallReason)::check);
     }
 
     private void check() {
         loops.separateIfBlocked(MAX_SHARED_ITERATION);
-        var status = logDir.get();
-        boolean areBlocked = (wereBlocked || status.state() == LogDirStatus.State.STALLED)
-                && loops.disconnectIfBlocked(MAX_ITERATION);
+        var stall = stallReason.get();
+        boolean areBlocked = (wereBlocked || stall.isPresent()) && loops.disconnectIfBlocked(MAX_ITERATION);
         if (areBlocked && !wereBlocked)
-            LOG.warn("disconnecting clients, so that they use other nodes: {}", status.reason());
+            LOG.warn("disconnecting clients, so that they use other nodes: {}", stall.orElseThrow());
         wereBlocked = areBlocked;
         loops.control().schedule(CHECK_INTERVAL.toNanos(), this::check);
     }
