@@ -16,7 +16,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 ///
 /// Each line of standard input, `BOOTSTRAP FROM TO RECORDS WAY`, starts one run, whose result is a line of JSON.
 /// WAY is `exactly-once`, with records and offsets in one transaction, or `plain`, which commits the offsets
-/// after the records were acknowledged. The time is measured from the first records to the last commit.
+/// after the records were acknowledged. The time is measured from the first commit to the last: the first
+/// commit of a transactional producer includes its search for the group coordinator, with pauses of 100 ms.
 class Copy {
 
     private final long commitEveryNs;
@@ -76,21 +77,26 @@ class Copy {
             do batch = consumer.poll(Duration.ofMillis(100));
             while (batch.isEmpty());
 
+            if (isTransactional) producer.beginTransaction();
+            copy(batch);
+            commit();
+            int remaining = records - batch.count();
+
             long beginNs = System.nanoTime();
             long committedNs = beginNs;
             int copied = 0;
             if (isTransactional) producer.beginTransaction();
             while (true) {
+                batch = consumer.poll(Duration.ofMillis(100));
                 copy(batch);
                 copied += batch.count();
-                boolean isEnd = copied >= records;
+                boolean isEnd = copied >= remaining;
                 if (isEnd || System.nanoTime() - committedNs > commitEveryNs) {
                     commit();
                     if (isEnd) break;
                     if (isTransactional) producer.beginTransaction();
                     committedNs = System.nanoTime();
                 }
-                batch = consumer.poll(Duration.ofMillis(100));
             }
             double elapsed = (System.nanoTime() - beginNs) / 1e9;
             return "{\"records\": %d, \"elapsed_s\": %.3f, \"commits\": %d}".formatted(copied, elapsed, commits);

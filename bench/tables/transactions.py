@@ -31,7 +31,7 @@ def copying(cluster):
             figures = program.measure(cluster, cluster.bootstrap, source, destination, records, way)
             return figures["records"] / figures["elapsed_s"]
 
-        for way in ("plain", "exactly-once"):  # a warm-up
+        for way in ("plain", "exactly-once") * 2:  # a warm-up
             program.run(cluster.bootstrap, source, destination, records, way)
         for _ in range(cluster.options.rounds):
             plain, exactly_once = rate("plain"), rate("exactly-once")
