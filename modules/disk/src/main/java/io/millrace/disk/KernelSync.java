@@ -28,7 +28,7 @@ final class KernelSync implements PendingSync {
     static @Nullable PendingSync start(DiskFile file, CompletionLoop loop, Runnable onEnded) {
         var queue = SyncQueue.acquire();
         if (queue == null) return null;
-        if (queue.submit(new int[] {file.descriptor()}, 1, loop.completionDescriptor()) == 0) {
+        if (queue.submit(SyncQueue.FDATASYNC, new int[] {file.descriptor()}, 1, loop.completionDescriptor()) == 0) {
             queue.release();
             return null;
         }

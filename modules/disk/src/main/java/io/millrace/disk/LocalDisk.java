@@ -5,12 +5,12 @@ import io.millrace.model.system.LinuxFeature;
 import io.millrace.model.system.NioInternals;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +21,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -117,9 +119,12 @@ public final class LocalDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
-        try (var entries = Files.list(directory)) {
-            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
-        } catch (UncheckedIOException e) {
+        try (var entries = Files.newDirectoryStream(directory)) {
+            var names = new ArrayList<String>();
+            for (var entry : entries) names.add(entry.getFileName().toString());
+            Collections.sort(names);
+            return Collections.unmodifiableList(names);
+        } catch (DirectoryIteratorException e) {
             throw asTransient(Objects.requireNonNull(e.getCause()));
         } catch (IOException e) {
             throw asTransient(e);
@@ -182,7 +187,8 @@ public final class LocalDisk implements Disk {
 
     @Override
     public void syncDirectories(List<Path> directories) throws IOException {
-        Disk.super.syncDirectories(directories.size() < 2 ? directories : ParallelSync.sync(directories));
+        Disk.super.syncDirectories(
+                directories.size() < 2 ? directories : ParallelSync.sync(directories, SyncQueue.FSYNC));
     }
 
     @Override

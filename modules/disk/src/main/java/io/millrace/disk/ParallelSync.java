@@ -21,17 +21,23 @@ final class ParallelSync {
     ///
     /// @throws IOException when a sync failed
     static List<Path> sync(List<Path> files) throws IOException {
+        return sync(files, SyncQueue.FDATASYNC);
+    }
+
+    /// The same with an operation of [SyncQueue].
+    static List<Path> sync(List<Path> files, short operation) throws IOException {
         var queue = SyncQueue.acquire();
         if (queue == null) return files;
         var remaining = new ArrayList<Path>();
         for (int from = 0; from < files.size(); from += MAX_FILES)
-            syncTogether(queue, files.subList(from, Math.min(files.size(), from + MAX_FILES)), remaining);
+            syncTogether(queue, operation, files.subList(from, Math.min(files.size(), from + MAX_FILES)), remaining);
         // not after an exception: the queue may still have results
         queue.release();
         return remaining;
     }
 
-    private static void syncTogether(SyncQueue queue, List<Path> files, List<Path> remaining) throws IOException {
+    private static void syncTogether(SyncQueue queue, short operation, List<Path> files, List<Path> remaining)
+            throws IOException {
         var library = Objects.requireNonNull(CLibrary.INSTANCE);
         var opened = new ArrayList<Path>(files.size());
         var descriptors = new int[files.size()];
@@ -45,7 +51,7 @@ final class ParallelSync {
             }
         }
         try {
-            int submitted = queue.submit(descriptors, opened.size(), SyncQueue.NO_EVENT);
+            int submitted = queue.submit(operation, descriptors, opened.size(), SyncQueue.NO_EVENT);
             remaining.addAll(opened.subList(submitted, opened.size()));
             queue.awaitAll();
             for (int i = 0; i < submitted; i++) {

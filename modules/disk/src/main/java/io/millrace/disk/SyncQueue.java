@@ -11,14 +11,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A queue in which Linux runs `fdatasync` on threads of its own (`io_submit` with `IOCB_CMD_FDSYNC`). For one
-/// thread at a time.
+/// A queue in which Linux runs syncs on threads of its own (`io_submit`). For one thread at a time.
 final class SyncQueue {
 
     /// How many syncs it takes at the same time.
     static final int CAPACITY = 64;
 
     static final int NO_EVENT = -1;
+
+    /// For directories: a file system need not count their entries as data.
+    static final short FSYNC = 2;
+
+    static final short FDATASYNC = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncQueue.class);
 
@@ -35,7 +39,7 @@ final class SyncQueue {
     private static final int REQUEST_DESCRIPTOR = 20;
     private static final int REQUEST_FLAGS = 56;
     private static final int REQUEST_EVENT = 60;
-    private static final short FDATASYNC = 3;
+
     private static final int SIGNAL_EVENT = 1;
     private static final int EVENT_BYTES = 32;
     private static final int EVENT_DATA = 0;
@@ -78,11 +82,11 @@ final class SyncQueue {
     /// Starts to sync the first `count` files. Returns how many the kernel has accepted, in their order.
     ///
     /// @param event an `eventfd` that is signalled at the end of each sync, or [#NO_EVENT]
-    int submit(int[] descriptors, int count, int event) {
+    int submit(short operation, int[] descriptors, int count, int event) {
         for (int i = 0; i < count; i++) {
             int request = REQUEST_BYTES * i;
             memory.putLong(request + REQUEST_DATA, i)
-                    .putShort(request + REQUEST_OPERATION, FDATASYNC)
+                    .putShort(request + REQUEST_OPERATION, operation)
                     .putInt(request + REQUEST_DESCRIPTOR, descriptors[i])
                     .putInt(request + REQUEST_FLAGS, event == NO_EVENT ? 0 : SIGNAL_EVENT)
                     .putInt(request + REQUEST_EVENT, event)
