@@ -14,11 +14,14 @@ import io.millrace.metadata.placement.NodeFitness;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 
 /// Computes the new ISR, eligible leaders and leader of partitions after a change, such as a fenced node or a
 /// changed config.
@@ -48,6 +51,9 @@ final class LeaderAndIsrRules {
     private final ClusterImage image;
     private final LeaderEligibility eligibility;
 
+    /// The results of [#withCurrentNodes], by topic. Most partitions have the same state as others of their topic.
+    private final Map<Uuid, Map<PartitionState, PartitionState>> nextStates = new HashMap<>();
+
     /// @param image with the new nodes and settings
     LeaderAndIsrRules(ClusterImage image) {
         this.image = image;
@@ -74,7 +80,10 @@ final class LeaderAndIsrRules {
 
     /// The state after nodes or settings changed. A fenced node leaves the ISR, and may stay eligible.
     PartitionState withCurrentNodes(Topic topic, PartitionState state) {
-        return isSettled(state) ? state : withIsr(topic, state, state.inSync());
+        if (isSettled(state)) return state;
+        return nextStates
+                .computeIfAbsent(topic.id(), _ -> new HashMap<>())
+                .computeIfAbsent(state, _ -> withIsr(topic, state, state.inSync()));
     }
 
     /// Whether all replicas are in sync and may lead, so that no setting changes the state. Most partitions are.

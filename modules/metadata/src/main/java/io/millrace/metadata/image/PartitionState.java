@@ -2,6 +2,8 @@ package io.millrace.metadata.image;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The replicas, ISR and leader of a partition.
 ///
@@ -208,5 +210,24 @@ public record PartitionState(
     PartitionState withEpochs(int leaderEpoch, int partitionEpoch) {
         return new PartitionState(
                 replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move, verification);
+    }
+
+    // A failover compares all states several times, before the generated methods would be compiled.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PartitionState state
+                && partitionEpoch == state.partitionEpoch
+                && leaderEpoch == state.leaderEpoch
+                && leader == state.leader
+                && inSync.equals(state.inSync)
+                && replicas.equals(state.replicas)
+                && eligibleLeaders.equals(state.eligibleLeaders)
+                && Objects.equals(move, state.move)
+                && Objects.equals(verification, state.verification);
+    }
+
+    @Override
+    public int hashCode() {
+        return (replicas.hashCode() * 31 + leaderEpoch) * 31 + partitionEpoch;
     }
 }
