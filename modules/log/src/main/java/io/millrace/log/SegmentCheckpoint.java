@@ -29,7 +29,7 @@ public final class SegmentCheckpoint {
     private static final int FIELDS = 7;
 
     /// Reading the batch headers of a log up to this size costs less than writing and syncing its derived files.
-    private static final int MAX_SMALL_BYTES = 32 << 10;
+    public static final int MAX_SMALL_BYTES = 32 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentCheckpoint.class);
 

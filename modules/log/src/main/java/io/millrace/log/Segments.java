@@ -43,7 +43,8 @@ public final class Segments {
     }
 
     /// The segment that is appended to.
-    Segment active() {
+    /// The last segment.
+    public Segment active() {
         return active;
     }
 

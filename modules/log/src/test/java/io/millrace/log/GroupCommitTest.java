@@ -204,6 +204,7 @@ class GroupCommitTest {
         var first = rig.open();
         var second = rig.openOther(1);
         var small = rig.openOther(2);
+        synced.clear();
         append(first, 1, LARGE);
         append(second, 1, LARGE);
         append(small, 1, 100);
@@ -228,7 +229,8 @@ class GroupCommitTest {
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
             public void syncFiles(List<Path> files) throws IOException {
-                throw new TransientDiskException("access denied: " + files, new IOException());
+                if (hasSegment(files)) throw new TransientDiskException("access denied: " + files, new IOException());
+                super.syncFiles(files);
             }
         };
         var log = rig.open();
@@ -248,13 +250,17 @@ class GroupCommitTest {
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
             public void syncFiles(List<Path> files) {
-                rig.logDirectory().fail(new IOException("a sync has failed"));
+                if (hasSegment(files)) rig.logDirectory().fail(new IOException("a sync has failed"));
             }
         };
         var log = rig.open();
         append(log, 1, LARGE);
         rig.work.runCommits();
         assertEquals(0, log.durableEnd());
+    }
+
+    private static boolean hasSegment(List<Path> files) {
+        return files.stream().anyMatch(file -> file.toString().endsWith(LogFileNames.LOG_SUFFIX));
     }
 
     /// Records the files of each call that syncs several.

@@ -45,8 +45,13 @@ public final class LogFileNames {
     private LogFileNames() {}
 
     public static Path of(Path dir, long offset, String suffix) {
+        return dir.resolve(name(offset, suffix));
+    }
+
+    /// The name of the file with this offset and suffix.
+    public static String name(long offset, String suffix) {
         var digits = Long.toString(offset); // no String.format: this runs in every commit
-        return dir.resolve("0".repeat(OFFSET_DIGITS - digits.length()) + digits + suffix);
+        return "0".repeat(OFFSET_DIGITS - digits.length()) + digits + suffix;
     }
 
     /// The offsets of those names that have this suffix.

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Reads and writes Kafka's `partition.metadata`, which has the topic id of a partition directory.
 public final class PartitionMetadataFile {
 
+    private static final String TEMPORARY = LogFileNames.PARTITION_METADATA + AtomicTextFile.TEMPORARY_SUFFIX;
     private static final String VERSION = "version: 0";
     private static final String TOPIC_ID = "topic_id: ";
     private static final Pattern ID = Pattern.compile("[\\w-]{22}");
@@ -56,6 +57,19 @@ public final class PartitionMetadataFile {
 
     public static void write(Disk disk, Path dir, Uuid topicId) throws IOException {
         AtomicTextFile.replace(disk, dir.resolve(LogFileNames.PARTITION_METADATA), text(topicId));
+    }
+
+    /// The first half of [#write], which does not wait for the disk.
+    public static void prepare(Disk disk, Path dir, Uuid topicId) throws IOException {
+        AtomicTextFile.overwrite(
+                disk, dir.resolve(TEMPORARY), ByteBuffer.wrap(text(topicId).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// The second half, for many directories at the same time.
+    public static void commit(Disk disk, List<Path> dirs) throws IOException {
+        disk.syncFiles(dirs.stream().map(dir -> dir.resolve(TEMPORARY)).toList());
+        for (var dir : dirs) disk.rename(dir.resolve(TEMPORARY), dir.resolve(LogFileNames.PARTITION_METADATA));
+        disk.syncDirectories(dirs);
     }
 
     private static String text(Uuid topicId) {

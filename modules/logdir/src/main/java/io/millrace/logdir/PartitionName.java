@@ -3,6 +3,7 @@ package io.millrace.logdir;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A partition, identified by the name of its topic: `orders-0` as the name of its directory, `orders 0` in
 /// checkpoint files.
@@ -72,6 +73,18 @@ public record PartitionName(String topic, int partition) implements Comparable<P
     @Override
     public int compareTo(PartitionName other) {
         return ORDER.compare(this, other);
+    }
+
+    // Opening a log looks its name up some fifty times, and the generated methods are slow until they are compiled.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PartitionName name && partition == name.partition && topic.equals(name.topic);
+    }
+
+    /// With the usual factor of 31, `t1-31` would collide with `t2-0`.
+    @Override
+    public int hashCode() {
+        return topic.hashCode() * 1_000_003 + partition;
     }
 
     @Override

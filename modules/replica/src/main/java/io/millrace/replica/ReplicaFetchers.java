@@ -65,7 +65,8 @@ final class ReplicaFetchers {
         var fetchers = fetchersByLeader.computeIfAbsent(follower.leader(), LeaderFetchers::new);
         fetchers.removeCaughtUp(follower);
         fetchers.joining.add(follower);
-        fetchers.joining.fetch();
+        // partitions that are opened together share their first request
+        loop.atIterationEnd(fetchers.joining::fetch);
     }
 
     void remove(FollowerState follower) {

@@ -61,6 +61,7 @@ class FollowerTest extends ReplicationTest {
     private void leads(int leader, int epoch, List<Integer> inSync) {
         var state = new PartitionState(BOTH, inSync, List.of(), leader, epoch, epoch);
         fixture.change(new PartitionChanged(ReplicaFixture.ORDERS, 0, state));
+        fixture.loop.endIteration();
     }
 
     /// A batch as the leader of an epoch has it.
@@ -264,6 +265,7 @@ class FollowerTest extends ReplicationTest {
         fixture.change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.VERIFIED_REPLICAS.number()));
         var state = new PartitionState(BOTH, List.of(2), List.of(), 2, epoch, epoch).with(verification);
         fixture.change(new PartitionChanged(ReplicaFixture.ORDERS, 0, state));
+        fixture.loop.endIteration();
     }
 
     private void acceptComparison(int epoch) {

@@ -115,6 +115,7 @@ class ShardTest extends ReplicaTest {
         fixture = new ReplicaFixture(dir);
         fixture.disk.failsReads = true;
         fixture.createOrders(1);
+        fixture.loop.endIteration();
         fixture.files.runAll();
         fixture.disk.failsReads = false;
         fixture.loop.endIteration();
@@ -202,6 +203,7 @@ class ShardTest extends ReplicaTest {
     @Test
     void aTopicDeletedWhileItOpensLeavesNothing() throws IOException {
         fixture.createOrders(1);
+        fixture.loop.endIteration();
         fixture.files.runAll();
         var waiting = fixture.shard.find(ORDERS, 0);
         fixture.change(new TopicDeleted(ORDERS));
@@ -266,6 +268,7 @@ class ShardTest extends ReplicaTest {
 
         fixture = new ReplicaFixture(dir);
         fixture.createOrders(1);
+        fixture.loop.endIteration();
         fixture.files.runAll();
         fixture.configure("retention.ms", "1000");
         fixture.loop.endIteration();

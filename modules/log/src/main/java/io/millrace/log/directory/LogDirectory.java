@@ -299,7 +299,7 @@ public final class LogDirectory implements AutoCloseable {
     ///
     /// A partition directory left behind by an earlier topic of the same name is renamed, never deleted.
     public void openLog(LogRequest request, Consumer<LogOpenResult> whenDone) {
-        logOpener.open(request, () -> {}, whenDone);
+        logOpener.open(request, null, whenDone);
     }
 
     /// The same for a log that may be new.

@@ -6,6 +6,7 @@ import io.millrace.log.Log;
 import io.millrace.log.directory.LogRegistry.Claim;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.log.recovery.LogRecovery;
+import io.millrace.log.recovery.SmallLogs;
 import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.logdir.LogFileNames;
@@ -17,7 +18,10 @@ import io.millrace.logdir.WalPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,10 +29,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Opens the logs of one log directory on its file threads, and keeps track of the open ones. Any thread.
+///
+/// New logs and small dormant logs are opened in batches. New logs share their syncs, and a batch returns to its
+/// loop in one task, so that its partitions also share notices, fetches and commits.
 final class LogOpener {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
@@ -39,6 +47,10 @@ final class LogOpener {
     private final StrayDirectories strays;
     private final boolean isPageCacheSuspect;
     private final WakeWaits wakeWaits;
+    private final BatchQueue<Opening> smallLogs;
+
+    /// Logs that this process has not seen yet, or that have failed.
+    private final BatchQueue<Opening> unknownLogs;
 
     /// Logs that were closed after a failure and not reopened.
     private final Set<PartitionName> failedLogs = ConcurrentHashMap.newKeySet();
@@ -62,37 +74,22 @@ final class LogOpener {
         this.strays = strays;
         this.wakeWaits = new WakeWaits(logDir.stallDetector());
         this.isPageCacheSuspect = isPageCacheSuspect;
+        this.unknownLogs = new BatchQueue<>(logDir.fileIoExecutor()::runBlocking, this::createMissing, this::reject);
+        this.smallLogs = new BatchQueue<>(logDir.fileIoExecutor()::run, this::openAll, this::reject);
     }
 
     /// See [LogDirectory#openLog].
-    void open(LogRequest request, IoTask beforeOpening, Consumer<LogOpenResult> whenDone) {
+    void open(LogRequest request, @Nullable IoTask beforeOpening, Consumer<LogOpenResult> whenDone) {
         var name = request.name();
-        var loop = request.loop();
-        Consumer<LogOpenResult> onDone = opened -> runOnLoop(loop, () -> whenDone.accept(opened));
         boolean isFirst = registry.claim(name, request.topicId(), claim -> {
-            boolean isWake = wasOpened(name) && !failedLogs.contains(name);
-            if (isWake) wakeWaits.onWakeRequested();
-            try {
-                Runnable opening = () -> {
-                    if (!isWake) wakeWaits.onRecoveryStarted();
-                    LogOpenResult result;
-                    try {
-                        result = openClaimed(claim, request, beforeOpening);
-                    } finally {
-                        if (isWake) wakeWaits.onWakeEnded();
-                        else wakeWaits.onRecoveryEnded();
-                    }
-                    onDone.accept(result);
-                };
-                logDir.fileIoExecutor().run(() -> submitOpen(name, opening));
-            } catch (RejectedExecutionException e) {
-                if (isWake) wakeWaits.onWakeEnded();
-                registry.release(name, claim);
-                onDone.accept(new LogOpenResult.Failed(
-                        new IOException("the log directory is closed, or its task queue is full", e)));
-            }
+            var opening = new Opening(request, claim, whenDone);
+            if (opening.isWake) wakeWaits.onWakeRequested();
+            if (beforeOpening == null) enqueue(opening);
+            else submit(logDir.fileIoExecutor()::runBlocking, opening, () -> enqueueAfter(beforeOpening, opening));
         });
-        if (!isFirst) onDone.accept(new LogOpenResult.Failed(new IOException("log " + name + " is open already")));
+        if (isFirst) return;
+        var failure = new IOException("log " + name + " is open already");
+        runOnLoop(request.loop(), () -> whenDone.accept(new LogOpenResult.Failed(failure)));
     }
 
     /// Runs a callback on the loop of a log. On shutdown the loops end before the log directory closes; a
@@ -105,65 +102,182 @@ final class LogOpener {
         }
     }
 
-    /// Creating a log mostly waits for the disk, so many are created concurrently.
-    private void submitOpen(PartitionName name, Runnable opening) {
-        if (logDir.health().failure() != null
-                || logDir.disk().isDirectory(logDir.path().resolve(name.directoryName()))) {
-            opening.run();
-            return;
-        }
+    /// The task may wait for syncs, which concurrent threads share.
+    private void enqueueAfter(IoTask task, Opening opening) {
+        opening.attempt(task);
+        if (opening.result == null) enqueue(opening);
+        else deliver(List.of(opening));
+    }
+
+    private void enqueue(Opening opening) {
+        var request = opening.request;
+        if (!opening.isWake) unknownLogs.add(opening, request.loop());
+        else if (SmallLogs.isSmall(logDir.checkpoints().dormantEntry(request.name())))
+            smallLogs.add(opening, request.loop());
+        else openAlone(opening);
+    }
+
+    /// A recovery may take minutes, so no other log waits for it.
+    private void openAlone(Opening opening) {
+        submit(logDir.fileIoExecutor()::run, opening, () -> openAll(List.of(opening)));
+    }
+
+    private void submit(Executor threads, Opening opening, Runnable task) {
         try {
-            logDir.fileIoExecutor().runBlocking(opening);
+            threads.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug(
-                    "log {} is created on this thread: the log directory is being closed, or its task queue is full",
-                    name,
-                    e);
-            opening.run();
+            LOG.debug("no thread opens log {}", opening.request.name(), e);
+            reject(List.of(opening));
         }
     }
 
-    private LogOpenResult openClaimed(Claim claim, LogRequest request, IoTask beforeOpening) {
-        var name = request.name();
-        if (isClosed) {
-            registry.release(name, claim);
-            return new LogOpenResult.Failed(new IOException("the log directory is closed"));
+    private void reject(List<Opening> batch) {
+        for (var opening : batch)
+            opening.fail(new IOException("the log directory is closed, or its task queue is full"));
+        deliver(batch);
+    }
+
+    private void openAll(List<Opening> batch) {
+        for (var opening : batch) {
+            if (!opening.isWake) wakeWaits.onRecoveryStarted();
+            try {
+                opening.attempt(() -> opening.complete(checkDirectory(opening.request, opening.path)));
+            } finally {
+                if (!opening.isWake) wakeWaits.onRecoveryEnded();
+            }
         }
-        // what a failed disk returns may differ from what was acknowledged
-        var diskFailure = logDir.health().failure();
-        if (diskFailure != null) {
-            registry.release(name, claim);
-            return new LogOpenResult.Failed(new OfflineLogDirException(
-                    "the disk of %s has failed: %s. Repair it, then restart the node."
-                            .formatted(logDir.path(), diskFailure.getMessage()),
-                    diskFailure));
+        deliver(batch);
+    }
+
+    private void createMissing(List<Opening> batch) {
+        var missing = new ArrayList<Opening>();
+        for (var opening : batch) {
+            if (logDir.health().failure() != null || logDir.disk().exists(opening.path)) openAlone(opening);
+            else missing.add(opening);
         }
+        for (var opening : missing) opening.attempt(() -> beginCreation(opening.request, opening.path));
+        var begun = missing.stream().filter(opening -> opening.result == null).toList();
+        if (!begun.isEmpty()) finishCreation(begun);
+        deliver(missing);
+    }
+
+    private void beginCreation(LogRequest request, Path path) throws IOException {
+        discardEarlierLog(request);
+        logDir.disk().createDirectories(path);
+        PartitionMetadataFile.prepare(logDir.disk(), path, request.topicId());
+    }
+
+    /// Invariant: a partition directory and its topic id are on the disk before it has a segment.
+    private void finishCreation(List<Opening> batch) {
         try {
-            beforeOpening.run();
-            var log = openOrCreate(request, closed -> onLogClosed(closed, name, claim));
+            PartitionMetadataFile.commit(
+                    logDir.disk(), batch.stream().map(opening -> opening.path).toList());
+            logDir.disk().syncDirectory(logDir.path());
+            for (var opening : batch) opening.attempt(() -> opening.complete(List.of()));
+        } catch (IOException | RuntimeException e) {
+            for (var opening : batch) opening.onFailure(e);
+        }
+    }
+
+    private static void deliver(List<Opening> batch) {
+        var byLoop = new LinkedHashMap<Executor, List<Opening>>();
+        for (var opening : batch)
+            byLoop.computeIfAbsent(opening.request.loop(), _ -> new ArrayList<>())
+                    .add(opening);
+        byLoop.forEach((loop, openings) -> runOnLoop(loop, () -> runCallbacks(loop, openings.iterator())));
+    }
+
+    private static void runCallbacks(Executor loop, Iterator<Opening> openings) {
+        try {
+            while (openings.hasNext()) {
+                var opening = openings.next();
+                opening.whenDone.accept(Objects.requireNonNull(opening.result));
+            }
+        } finally {
+            // an exception of one partition must not leave the others waiting
+            if (openings.hasNext()) runOnLoop(loop, () -> runCallbacks(loop, openings));
+        }
+    }
+
+    /// A request that has claimed its partition directory. Used by one thread at a time.
+    private final class Opening {
+        final LogRequest request;
+        final Claim claim;
+
+        final Consumer<LogOpenResult> whenDone;
+        final Path path;
+        final boolean isWake;
+
+        @Nullable
+        LogOpenResult result;
+
+        Opening(LogRequest request, Claim claim, Consumer<LogOpenResult> whenDone) {
+            this.request = request;
+            this.claim = claim;
+            this.whenDone = whenDone;
+            this.path = logDir.path().resolve(request.name().directoryName());
+            this.isWake = wasOpened(request.name()) && !failedLogs.contains(request.name());
+        }
+
+        /// Runs a step, or ends with a failure.
+        void attempt(IoTask step) {
+            // what a failed disk returns may differ from what was acknowledged
+            var diskFailure = logDir.health().failure();
+            if (isClosed) {
+                fail(new IOException("the log directory is closed"));
+            } else if (diskFailure != null) {
+                fail(new OfflineLogDirException(
+                        "the disk of %s has failed: %s. Repair it, then restart the node."
+                                .formatted(logDir.path(), diskFailure.getMessage()),
+                        diskFailure));
+            } else {
+                try {
+                    step.run();
+                } catch (IOException | RuntimeException e) {
+                    onFailure(e);
+                }
+            }
+        }
+
+        /// @param files the names in the partition directory; none if it is new
+        void complete(List<String> files) throws IOException {
+            var name = request.name();
+            var log = recover(request, claim, path, files);
             if (groupCommit.hasEntriesOf(new WalPartition(request.topicId(), name)))
                 log.lifecycle().onReopened();
             if (claim.complete(log)) {
                 failedLogs.remove(name);
                 openedLogs.add(name);
-                return new LogOpenResult.Ready(log);
+                end(new LogOpenResult.Ready(log));
+            } else {
+                log.lifecycle().closeWithoutFlush();
+                end(new LogOpenResult.Failed(new IOException(
+                        "log " + name + " was deleted, or its log directory closed, while it was being opened")));
             }
-            log.lifecycle().closeWithoutFlush();
-            return new LogOpenResult.Failed(new IOException(
-                    "log " + name + " was deleted, or its log directory closed, while it was being opened"));
-        } catch (TransientDiskException e) {
-            registry.release(name, claim);
-            LOG.debug("log {} cannot be opened now", name, e);
-            logDir.diskSpace().onTransientFailure(e);
-            return new LogOpenResult.Failed(e);
-        } catch (IOException e) {
-            registry.release(name, claim);
-            LOG.error("log {} could not be opened", name, e);
-            return new LogOpenResult.Failed(e);
-        } catch (RuntimeException e) {
-            registry.release(name, claim);
-            LOG.error("opening log {} failed unexpectedly", name, e);
-            return new LogOpenResult.Failed(new IOException("opening log " + name + " failed unexpectedly", e));
+        }
+
+        void onFailure(Exception cause) {
+            var name = request.name();
+            if (cause instanceof TransientDiskException passing) {
+                LOG.debug("log {} cannot be opened now", name, cause);
+                logDir.diskSpace().onTransientFailure(passing);
+            } else {
+                LOG.error("log {} could not be opened", name, cause);
+            }
+            fail(
+                    cause instanceof IOException failure
+                            ? failure
+                            : new IOException("opening log " + name + " failed unexpectedly", cause));
+        }
+
+        void fail(IOException cause) {
+            registry.release(request.name(), claim);
+            end(new LogOpenResult.Failed(cause));
+        }
+
+        private void end(LogOpenResult outcome) {
+            result = outcome;
+            if (isWake) wakeWaits.onWakeEnded();
         }
     }
 
@@ -205,11 +319,8 @@ final class LogOpener {
         else registry.release(name, claim);
     }
 
-    private Log openOrCreate(LogRequest request, Consumer<Log> onClosed) throws IOException {
-        var path = logDir.path().resolve(request.name().directoryName());
-        var files = List.<String>of();
-        if (logDir.disk().exists(path)) files = checkDirectory(request, path);
-        else createDirectory(request, path);
+    private Log recover(LogRequest request, Claim claim, Path path, List<String> listed) throws IOException {
+        var files = listed;
         if (!files.contains(LogFileNames.TOPIC_ID_PREFIX + request.topicId()))
             PartitionMetadataFile.backUp(logDir.disk(), path, request.topicId());
         var partitionDir = new PartitionDir(request.name(), request.topicId(), path, logDir);
@@ -217,7 +328,13 @@ final class LogOpener {
         var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect, files);
         try {
             groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
-            return new Log(partitionDir, request.config(), recovered, groupCommit, request.loop(), onClosed);
+            return new Log(
+                    partitionDir,
+                    request.config(),
+                    recovered,
+                    groupCommit,
+                    request.loop(),
+                    log -> onLogClosed(log, log.name(), claim));
         } catch (IOException e) {
             recovered.components().producers().releaseBudget();
             throw e;

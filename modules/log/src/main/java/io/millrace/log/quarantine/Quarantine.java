@@ -27,6 +27,11 @@ public final class Quarantine {
         this.ranges = ranges;
     }
 
+    /// For a log that has neither the file nor its backup.
+    public static Quarantine empty(PartitionDir partitionDir) {
+        return new Quarantine(partitionDir, List.of());
+    }
+
     /// Reads and repairs the file and its backup.
     public static Quarantine read(PartitionDir partitionDir) throws IOException {
         var stored = QuarantineCodec.fileOf(partitionDir).repair().latestOrThrow();

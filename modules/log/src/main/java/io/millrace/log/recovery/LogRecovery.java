@@ -79,6 +79,8 @@ public final class LogRecovery {
     public static RecoveredLog run(
             PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect, List<String> listed)
             throws IOException {
+        var small = SmallLogs.open(partitionDir, config, listed);
+        if (small != null) return small;
         var files = StaleFiles.remove(partitionDir, config, listed);
         while (true) {
             var recovery = new LogRecovery(partitionDir, config, isPageCacheSuspect, files);

@@ -68,6 +68,11 @@ public final class Segment {
         this.transactionIndex = new TransactionIndex(disk, files.path(LogFileNames.TRANSACTION_INDEX_SUFFIX));
     }
 
+    /// An empty segment, without access to its files.
+    public static Segment empty(Disk disk, Path dir, long baseOffset, int indexIntervalBytes) {
+        return new Segment(disk, dir, baseOffset, indexIntervalBytes, 0, 0);
+    }
+
     /// Creates an empty segment and its files.
     public static Segment create(Disk disk, Path dir, long baseOffset, int indexIntervalBytes, long nowNs)
             throws IOException {

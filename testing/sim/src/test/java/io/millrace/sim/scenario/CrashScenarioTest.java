@@ -20,7 +20,7 @@ class CrashScenarioTest {
 
     /// Crashes the same run at its first disk change, then at its second, and so on to the last.
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 10", "4, 10", "8, 10"})
+    @CsvSource({"1, 0", "2, 0", "4, 10", "5, 10", "8, 10"})
     void aCrashAtAnyDiskChangeIsRecovered(long seed, int powerFailuresInTen) {
         var settings = new CrashScenarioConfig(2, 2, 80, powerFailuresInTen, true, 0, false);
         for (long last = 1; ; last += Seeds.step()) {
