@@ -15,6 +15,8 @@ RESERVED_GB = 15  # always stay free on the disk
 MANY_FILES = 2000
 INODE_REUSE_S = 65
 MANY_DELETED = SCRATCH / ".many-deleted"
+REPORTED_KIB = Path("/sys/module/page_reporting/parameters/reported_kib")
+REPORTING_DELAY_S, REPORTING_LIMIT_S = 2.2, 30
 
 
 class Failed(Exception):
@@ -99,6 +101,14 @@ def wait_until_quiet(limit_s):
         time.sleep(0.4)
         if _machine_cpu_s() - before < 0.4 * QUIET_CORES:
             return
+
+
+def wait_for_page_reporting():
+    """Waits until a virtual machine has returned its freed memory to the host, if the kernel tells. That begins two
+    seconds after a deletion, and can stop all cores for 30 ms at a time, which would decide a p99."""
+    deadline, reported = time.monotonic() + REPORTING_LIMIT_S, None
+    while REPORTED_KIB.exists() and time.monotonic() < deadline and reported != (reported := REPORTED_KIB.read_text()):
+        time.sleep(REPORTING_DELAY_S)
 
 
 # ---- files

@@ -5,7 +5,7 @@ import statistics
 import string
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import load, tools
+from harness import load, system, tools
 from harness.cluster import COMPARED, UNSYNCED, Cluster
 from harness.load import RECORDS_IN_64_KIB
 from harness.table import ACK_LATENCY, LIMIT, UNSYNCED_LIMIT, WRITE_THROUGHPUT, Limits, Row, Step, Table
@@ -64,12 +64,14 @@ def json_events():
 
 
 def ack_latency(cluster):
+    system.wait_for_page_reporting()
     yield "ack", load.unless_overloaded(
         lambda: load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=12))
 
 
 def active_partitions(cluster):
     """The rounds follow each other without a pause, in which the partitions would go dormant."""
+    system.wait_for_page_reporting()
     topic = cluster.create_topic(cluster.options.count(2000))
     load.produce(cluster, topic, conns=4, window=1, size=100, acks=load.ALL, seconds=10)
     for _ in range(cluster.options.rounds):
@@ -77,6 +79,7 @@ def active_partitions(cluster):
 
 
 def end_to_end_latency(cluster):
+    system.wait_for_page_reporting()
     yield "e2e", load.on_new_topic(cluster, 12, load.paced, conns=4, rate=5000, seconds=12, acks=1, consume=True)
 
 

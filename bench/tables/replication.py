@@ -21,6 +21,7 @@ def java_producer(cluster):
 
 
 def latency(cluster):
+    system.wait_for_page_reporting()
     yield "paced", load.unless_overloaded(
         lambda: load.on_new_topic(cluster, PARTITIONS, load.paced, conns=2, rate=500, seconds=12, consume=True))
 
@@ -32,6 +33,7 @@ def saturated(cluster):
 
 def rising_rates(cluster):
     """Beyond the first rate at which requests queue up, a cluster counts as overloaded."""
+    system.wait_for_page_reporting()
     keeps_up = True
     with cluster.topic(PARTITIONS) as topic:
         load.wait_until_quiet(cluster)

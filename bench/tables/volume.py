@@ -1,7 +1,7 @@
 """Producing to one node on a modelled cloud volume."""
 import time
 
-from harness import load, tools, volume
+from harness import load, system, tools, volume
 from harness.cluster import COMPARED
 from harness.load import ALL, KIB, RECORDS_IN_16_KIB
 from harness.table import ACK_LATENCY, Row, Step, Table
@@ -21,6 +21,7 @@ class VolumeStep(Step):
 
 
 def small_appends(cluster):
+    system.wait_for_page_reporting()
     with cluster.topic(12) as topic:
         for _ in range(cluster.options.rounds):
             yield "ack", load.unless_overloaded(
