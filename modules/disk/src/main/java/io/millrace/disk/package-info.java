@@ -17,7 +17,7 @@
 ///   [SyncQueue], [KernelSync], [Sendfile].
 /// - Sending and caching: [PinnedFile], [FileSlice], [OpenFileLimit], [OpenFileCache], [PageCacheResidency].
 /// - Failures and limits: [LogDirHealth], [SyncMonitoringDisk], [BadSectorTolerantFile], [DiskSpace].
-/// - Threads and time: [FileIoExecutor], [FileIoThreads], [UptimeClock].
+/// - Threads and time: [FileIoExecutor], [FileIoThreads], [DiskPace], [UptimeClock].
 ///
 /// Read [Disk] first, then [LocalDisk]; [LogDirHealth] and [DiskSpace] say what a failure means.
 @NullMarked

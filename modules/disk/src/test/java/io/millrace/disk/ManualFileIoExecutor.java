@@ -72,6 +72,11 @@ public class ManualFileIoExecutor implements FileIoExecutor {
         while (!commits.isEmpty()) commits.remove().run();
     }
 
+    /// Runs the next task of the sync thread, if there is one.
+    public void runOneSync() {
+        if (!syncs.isEmpty()) syncs.remove().run();
+    }
+
     /// Runs all pending commits and syncs.
     public void runCommitsAndSyncs() {
         while (!commits.isEmpty() || !syncs.isEmpty()) {

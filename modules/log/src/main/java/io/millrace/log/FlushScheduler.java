@@ -18,10 +18,13 @@ import java.util.concurrent.TimeUnit;
 /// class. [BackgroundSync] does the flushing.
 final class FlushScheduler {
 
-    /// Unflushed bytes from which a log is flushed, but not more often than every [#MIN_FLUSH_INTERVAL_NS].
-    private static final long MIN_FLUSH_BYTES = 1 << 20;
+    /// A flush takes five syncs, and only shortens the next start. So it is due after so many bytes and so much
+    /// time.
+    private static final long FEW_BYTES = 1 << 20;
 
-    private static final long MIN_FLUSH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long FEW_BYTES_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MANY_BYTES = 32 << 20;
+    private static final long MANY_BYTES_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
     /// Time without an append after which a log is idle and is flushed. It is longer with
     /// `durability=page-cache`, because the operating system writes dirty pages by itself after half a minute.
@@ -52,6 +55,7 @@ final class FlushScheduler {
         this.epochs = components.epochs();
         this.segmentCheckpoint = components.segmentCheckpoint();
         this.backgroundSync = backgroundSync;
+        this.lastFlushNs = partitionDir.clock().monotonicNs();
         this.requestedEnd = backgroundSync.recoveryPoint();
     }
 
@@ -66,9 +70,9 @@ final class FlushScheduler {
 
     /// Whether so much is unflushed that the next start would take noticeably longer.
     private boolean isFlushDue(LogConfig config) {
-        return config.durability() == Durability.FSYNC
-                && unflushedBytes >= MIN_FLUSH_BYTES
-                && partitionDir.clock().monotonicNs() - lastFlushNs >= MIN_FLUSH_INTERVAL_NS;
+        if (config.durability() != Durability.FSYNC || unflushedBytes < FEW_BYTES) return false;
+        long intervalNs = unflushedBytes < MANY_BYTES ? FEW_BYTES_INTERVAL_NS : MANY_BYTES_INTERVAL_NS;
+        return partitionDir.clock().monotonicNs() - lastFlushNs >= intervalNs;
     }
 
     /// Whether the last append is so long ago that the log is idle.

@@ -43,7 +43,7 @@ public final class Segments {
     }
 
     /// The segment that is appended to.
-    /// The last segment.
+
     public Segment active() {
         return active;
     }

@@ -11,6 +11,8 @@ import io.millrace.logdir.WriteAheadLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// When the recovery point advances.
 class DurabilityTest {
@@ -135,13 +137,14 @@ class DurabilityTest {
         assertEquals(1, log.producers().activeProducers().size());
     }
 
-    @Test
-    void aBusyLogIsFlushedPeriodically() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"1000, 50000", "100, 450000"})
+    void aBusyLogIsFlushedPeriodically(int intervalMs, int valueBytes) throws IOException {
         var rig = new LogFixture();
         var log = rig.open();
         for (int i = 0; i < 100; i++) {
-            rig.clock.advance(100);
-            log.append(LogFixture.batch(1, 50_000, i), 1);
+            rig.clock.advance(intervalMs);
+            log.append(LogFixture.batch(1, valueBytes, i), 1);
             log.write();
         }
         rig.work.runCommitsAndSyncs();

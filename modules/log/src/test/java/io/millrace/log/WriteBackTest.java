@@ -7,25 +7,41 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.logdir.CommitPriority;
+import io.millrace.logdir.GroupCommitConfig;
+import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Segments are written to the disk as they grow.
+/// Segments are written to the disk as they grow, and other writes keep out of the way of commits.
 class WriteBackTest {
     private static final int RANGE_BYTES = CommitPriority.CHUNK_BYTES;
 
     private long writtenBytes;
     private long writtenBeforeSync = -1;
     private boolean isBroken;
+    private int truncations;
 
     private LogFixture rig(String... settings) {
         var rig = new LogFixture(settings);
         rig.maxUnwrittenBytes = 16 * RANGE_BYTES;
         rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public DiskFile openToAppend(Path path) throws IOException {
+                return new ForwardingFile(super.openToAppend(path)) {
+                    @Override
+                    public void truncate(long sizeBytes) throws IOException {
+                        truncations++;
+                        super.truncate(sizeBytes);
+                    }
+                };
+            }
+
             @Override
             public DiskFile openToRead(Path path) throws IOException {
                 return new ForwardingFile(super.openToRead(path)) {
@@ -102,5 +118,49 @@ class WriteBackTest {
         rig.work.runCommitsAndSyncs();
         assertEquals(0, log.producerPauseNs(1 << 20));
         assertFalse(log.isDiskBehind());
+    }
+
+    /// Commits go on between the steps, and overwrite the files that have been released.
+    @Test
+    void aPowerFailureBetweenTheStepsOfAReclaimLosesNothing() throws IOException {
+        for (int commits = 30; commits < 150; commits += 7) {
+            var rig = new LogFixture();
+            rig.limits = new GroupCommitConfig(8 << 10, 16 << 10, 32 << 10, 8);
+            var logs = new ArrayList<>(List.of(rig.open()));
+            while (logs.size() < 5) logs.add(rig.openOther(logs.size()));
+            for (int i = 0; i < commits; i++) {
+                var log = logs.get(i % logs.size());
+                log.append(LogFixture.batch(1, 100, 1), 1);
+                log.write();
+                rig.work.runCommits();
+                rig.work.runOneSync();
+            }
+            rig.kill();
+            rig.disk.losePower(new Random(commits));
+
+            rig.openLogDirectory();
+            for (var log : logs) {
+                var recovered = rig.openOther(log.name().partition());
+                assertEquals(log.sizeBytes(), recovered.sizeBytes(), "after " + commits);
+                assertFalse(recovered.hasQuarantinedRecords());
+            }
+        }
+    }
+
+    /// On a file system with `discard`, the event loop would wait for the disk.
+    @Test
+    void appendsDoNotTruncateAnIndexThatWasFlushed() throws IOException {
+        var rig = rig("index.interval.bytes", "1");
+        var log = rig.open();
+        for (int i = 0; i < 1_500; i++) {
+            log.append(LogFixture.batch(1, 10, i), 1);
+            log.write();
+            if (i != 100) continue;
+            log.idle().flush(false);
+            rig.work.runCommitsAndSyncs();
+            truncations = 0;
+        }
+        assertEquals(0, truncations);
+        assertTrue(rig.disk.sizeBytes(rig.file(0, LogFileNames.TIME_INDEX_SUFFIX)) > 16_000);
     }
 }

@@ -14,11 +14,11 @@
 /// Types by topic:
 ///
 /// - Group commit: [GroupCommit], [GroupCommitConfig], [LogCommitState], [CommitDelay], [CommitPriority],
-///   [Durability], [CommitScheduler], [CommitWriter], [WalLock].
+///   [Durability], [CommitScheduler], [CommitSpacing], [CommitWriter], [WalLock].
 /// - Write-ahead log: [WriteAheadLog], [WalFrame], [WalEntry], [WalSalt], [WalReclaimer]; for recovery [WalReplay],
 ///   [WalReader], [WalPartitionState].
 /// - Files: [PartitionName], [LogFileNames], [PartitionMetadataFile], [OffsetCheckpoints],
-///   [SegmentSync].
+///   [SegmentSync], [WriteBack].
 /// - Dormant logs: [LogSummary], [DormantCheckpoint], [JournalFile], [BatchedSyncs].
 /// - Context: [LogDirContext], [PartitionDir], [LogDirMetrics].
 ///

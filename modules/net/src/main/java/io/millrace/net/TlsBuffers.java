@@ -30,8 +30,8 @@ record TlsBuffers(ByteBuffer input, ByteBuffer overflow, ByteBuffer output) {
                 ByteBuffer.allocate(NODE_RECORDS_PER_WRITE * MAX_RECORD_BYTES));
     }
 
-    /// How many records go to the socket with one system call. A connection keeps what the socket does not accept, and
-    /// thousands of clients may stop reading. Nodes are few.
+    /// How many records go to the socket with one system call. A connection keeps what the socket does not accept,
+    /// and thousands of clients may stop reading. Nodes are few.
     static int recordsPerWrite(Traffic traffic) {
         return traffic == Traffic.CLIENTS ? CLIENT_RECORDS_PER_WRITE : NODE_RECORDS_PER_WRITE;
     }

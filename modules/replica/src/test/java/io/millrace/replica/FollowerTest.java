@@ -20,6 +20,8 @@ import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Verification;
 import io.millrace.model.PurgePoint;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchedPartition;
@@ -434,5 +436,23 @@ class FollowerTest extends ReplicationTest {
         assertEquals(List.of(), peers.durableOffsets, "the leader has not responded yet");
         fetched(NOTHING, 0, 0);
         assertEquals(List.of(new DurableOffset(ORDERS, 1, 3)), peers.durableOffsets);
+    }
+
+    @Test
+    void aFollowerWaitsWhileItsDiskLagsBehindThePageCache() {
+        var large = new BatchBuilder();
+        large.add(LogRecord.of(1, null, ByteBuffer.allocate(17 << 20)));
+        var bytes = large.build();
+        new RecordBatch(bytes, 0).setBaseOffsetAndEpoch(0, 1);
+        for (var records : List.of(bytes, batch(1, 1))) {
+            peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 0, 0, -1, -1, records));
+            fixture.loop.endIteration();
+        }
+        assertEquals(1, partition().logEndOffset());
+
+        fixture.loop.advanceTime(1_000);
+        fixture.runUntilIdle();
+        fetched(batch(1, 1), 0, 0);
+        assertEquals(4, partition().logEndOffset());
     }
 }

@@ -122,7 +122,7 @@ final class ReplicaFixture implements AutoCloseable {
                 Metrics.NONE,
                 files,
                 () -> new Uuid(7, nextId.incrementAndGet()),
-                LogDirLimits.DEFAULT.withReserveBytes(0));
+                LogDirLimits.DEFAULT.withReserveBytes(0).withMaxUnwrittenBytes(16 << 20));
     }
 
     private ConfigValues values(ClusterImage at, String topic) {

@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the logs that have nothing to recover: new logs, and dormant logs without derived files whose batches are as
-/// their summary says. It repairs nothing: any other log is left to [LogRecovery].
+/// Opens the logs that have nothing to recover: new logs, and dormant logs without derived files whose batches are
+/// as their summary says. It repairs nothing: any other log is left to [LogRecovery].
 public final class SmallLogs {
 
     /// Sorted, and without the backup of the topic id, which comes last.
@@ -82,7 +82,8 @@ public final class SmallLogs {
         return isIntact ? new RecoveredLog(log, 0, end, end) : null;
     }
 
-    /// Rebuilds indexes, epochs and producer state. False if the batches differ from the summary, or have a marker.
+    /// Rebuilds indexes, epochs and producer state. False if the batches differ from the summary, or have a
+    /// marker.
     private static boolean readHeaders(LogComponents log, LogSummary summary) throws IOException {
         var segment = log.segments().active();
         var file = segment.files().openFile().file();

@@ -35,7 +35,8 @@ final class ChunkCache {
     /// A single reader leaves this part of the cache behind it.
     private static final int FINISHED_PART = 16;
 
-    /// Beyond this part of the cache, chunks are written to the disk at its pace, before the kernel does so at once.
+    /// Beyond this part of the cache, chunks are written to the disk at its pace, before the kernel does so at
+    /// once.
     private static final int UNWRITTEN_PART = 4;
 
     private static final class Entry {
