@@ -193,7 +193,8 @@ final class SocketConnection extends SelectionHandler implements Connection {
         receiver.moveWaitingFrames();
         // what the peer has sent while this loop was blocked is still in the socket
         if (exceededTimeout(nowNs) != null) onReady(SelectionKey.OP_READ);
-        if (exceededTimeout(nowNs) instanceof ClosingCause cause) close(cause);
+        var exceeded = exceededTimeout(nowNs);
+        if (exceeded != null) close(exceeded);
     }
 
     private @Nullable ClosingCause exceededTimeout(long nowNs) {
