@@ -75,7 +75,7 @@ public record PartitionName(String topic, int partition) implements Comparable<P
         return ORDER.compare(this, other);
     }
 
-    // Opening a log looks its name up some fifty times, and the generated methods are slow until they are compiled.
+    // Opening a log looks its name up many times, and the generated methods are slow until they are compiled.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof PartitionName name && partition == name.partition && topic.equals(name.topic);
