@@ -70,6 +70,7 @@ def latencies(cluster, tiered):
         return figures
 
     produce()  # a warm-up
+    system.wait_for_page_reporting()
     load.wait_until_quiet(cluster)
     yield "alone", produce()
     with ThreadPoolExecutor() as threads:

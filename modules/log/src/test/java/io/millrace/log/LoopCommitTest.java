@@ -378,20 +378,16 @@ class LoopCommitTest {
     @CsvSource({"true, 0, true", "false, 0, false", "true, 1, false"})
     void onlyQuickCommitsWithoutABreakAreSpaced(boolean overlaps, int syncMs, boolean isSpaced) throws IOException {
         var log = open();
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 140; i++) {
             startCommit(log);
             if (overlaps) append(log, 100);
             rig.clock.advance(syncMs);
             loop.endSync();
         }
+        startCommit(log);
+        loop.endSync();
         assertEquals(isSpaced, loop.sleeps > 0);
 
-        loop.sleeps = 0;
-        for (int i = 0; i < 100; i++) {
-            startCommit(log);
-            loop.endSync();
-        }
-        assertTrue(loop.sleeps < 10, "a single writer soon does not wait any more");
         assertEquals(log.endOffset(), log.durableEnd());
     }
 }

@@ -167,7 +167,7 @@ final class CommitScheduler {
     synchronized List<CommitBatch> takePending() {
         var taken = new ArrayList<CommitBatch>(pendingLogs.size());
         for (var log : pendingLogs) taken.add(log.takeBatch());
-        spacing.onCommitStart(logDir.clock().monotonicNs());
+        spacing.onCommitStart(pendingBytes.get(), logDir.clock().monotonicNs());
         delay.onCommitStart(taken.size());
         pendingLogs = new ArrayList<>();
         pendingBytes.set(0);

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
 final class WalReclaimer implements DiskPace.Work {
     /// How many logs a step syncs at the same time when the write-ahead log is about to be full.
     private static final int URGENT_LOGS_PER_STEP = 32;
+
+    /// After 30 seconds, Linux would write the segments itself, all at once.
+    private static final long MAX_INTERVAL_NS = TimeUnit.SECONDS.toNanos(20);
 
     /// Delay before reclaiming is retried after a failure that passes.
     private static final long RETRY_MS = 1_000;
@@ -40,6 +44,7 @@ final class WalReclaimer implements DiskPace.Work {
     private final Set<WalPartition> partitionsInWal = ConcurrentHashMap.newKeySet();
 
     private boolean isScheduled;
+    private long lastRoundNs;
 
     /// Whether reclaiming has failed for a reason that passes, and is tried again later.
     private boolean isPostponed;
@@ -55,6 +60,7 @@ final class WalReclaimer implements DiskPace.Work {
         this.wal = wal;
         this.lock = lock;
         this.config = config;
+        this.lastRoundNs = logDir.clock().monotonicNs();
     }
 
     /// The write-ahead log has an entry of this log.
@@ -91,7 +97,11 @@ final class WalReclaimer implements DiskPace.Work {
     /// Reclaims files on the sync thread, if there are enough full ones.
     void scheduleIfUseful() {
         usedSpare = config.usedSpare(wal.sizeBytes());
-        if (isScheduled || !config.shouldReclaim(wal.fullFileCount(), logsInWal.size())) return;
+        if (isScheduled) return;
+        long nowNs = logDir.clock().monotonicNs();
+        boolean isOverdue = wal.fullFileCount() > 0 && nowNs - lastRoundNs > MAX_INTERVAL_NS;
+        if (!isOverdue && !config.shouldReclaim(wal.fullFileCount(), logsInWal.size())) return;
+        lastRoundNs = nowNs;
         isScheduled = true;
         start();
     }
