@@ -57,10 +57,6 @@ public final class WriteAheadLog {
     private final ByteBuffer zeros;
     private final ArrayDeque<WalFile> freeFiles = new ArrayDeque<>();
     private final ArrayDeque<WalFile> fullFiles = new ArrayDeque<>();
-
-    /// Files that have never been written. They are opened when no other file is free.
-    private final ArrayDeque<Path> emptyFiles = new ArrayDeque<>();
-
     private final List<WalFile> unsyncedFiles = new ArrayList<>();
     private WalFile currentFile;
     private int fileCount;
@@ -85,12 +81,10 @@ public final class WriteAheadLog {
         this.oldestFrame = firstFrame;
         for (var path : existingFiles) {
             long sizeBytes = disk.sizeBytes(path);
-            if (sizeBytes == 0) emptyFiles.add(path);
-            else freeFiles.add(new WalFile(disk.openToAppend(path), sizeBytes));
+            freeFiles.add(new WalFile(disk.openToAppend(path), sizeBytes));
         }
-        if (existingFiles.isEmpty()) createEmptyFiles(config.maxFiles());
-        this.fileCount = freeFiles.size();
-        this.currentFile = takeFile();
+        this.fileCount = existingFiles.size();
+        this.currentFile = freeFiles.isEmpty() ? createFile() : freeFiles.poll();
         if (!existingFiles.isEmpty()) reset();
     }
 
@@ -101,24 +95,16 @@ public final class WriteAheadLog {
         sync();
     }
 
-    /// A new log directory does this in advance: beside thousands of partitions it can take 100 ms or more.
-    private void createEmptyFiles(int count) throws IOException {
-        var created = new ArrayList<Path>();
-        for (int number = 0; created.size() < count; number++) {
-            var path = dir.resolve(FILE_PREFIX + number);
-            if (disk.exists(path)) continue;
-            disk.openToAppend(path).close();
-            created.add(path);
+    private WalFile createFile() throws IOException {
+        int number = 0;
+        while (disk.exists(dir.resolve(FILE_PREFIX + number))) number++;
+        var file = disk.openToAppend(dir.resolve(FILE_PREFIX + number));
+        try {
+            disk.syncDirectory(dir);
+        } catch (IOException e) {
+            file.close();
+            throw e;
         }
-        disk.syncDirectory(dir);
-        emptyFiles.addAll(created);
-    }
-
-    private WalFile takeFile() throws IOException {
-        if (!freeFiles.isEmpty()) return freeFiles.remove();
-        if (emptyFiles.isEmpty()) createEmptyFiles(1);
-        var file = disk.openToAppend(emptyFiles.getFirst());
-        emptyFiles.remove();
         fileCount++;
         return new WalFile(file, 0);
     }
@@ -223,7 +209,7 @@ public final class WriteAheadLog {
     }
 
     private void startNextFile() throws IOException {
-        var next = takeFile();
+        var next = freeFiles.isEmpty() ? createFile() : freeFiles.poll();
         fullFiles.add(currentFile);
         currentFile = next;
     }
