@@ -23,8 +23,10 @@ record DiskWrites(double batchBytes) {
     /// The data, and the journal of the file system.
     private static final int OPERATIONS_PER_SYNC = 2;
 
-    /// Every active segment is synced when the write-ahead log has so much.
+    /// Every active segment is synced when the write-ahead log has so much, or a quarter of it after some time.
     private static final double RECLAIMED_BYTES = 128 << 20;
+
+    private static final double RECLAIM_SECONDS = 20;
 
     double bytesPerByte() {
         return isDirect() ? 1 : Math.min(MAX_BYTES_PER_BYTE, 2 + MEAN_PADDING_BYTES / batchBytes);
@@ -38,7 +40,8 @@ record DiskWrites(double batchBytes) {
     CapacityPlan.Figure operations(double bytesPerSecond, long replicas) {
         double batches = bytesPerSecond / batchBytes;
         double commits = Math.ceil(Math.min(batches, MAX_COMMITS_PER_SECOND));
-        double syncs = Math.ceil(isDirect() ? batches : Math.min(batches, bytesPerSecond / RECLAIMED_BYTES * replicas));
+        double reclaimed = Math.clamp(bytesPerSecond * RECLAIM_SECONDS, RECLAIMED_BYTES / 4, RECLAIMED_BYTES);
+        double syncs = Math.ceil(isDirect() ? batches : Math.min(batches, bytesPerSecond / reclaimed * replicas));
         double written = bytesPerSecond * bytesPerByte();
         double operations = commits + OPERATIONS_PER_SYNC * syncs + Math.ceil(written / OPERATION_BYTES);
         var formula = "%,.0f commits + %d x %,.0f syncs of segments + %s/s / %s"
