@@ -43,7 +43,6 @@ public final class Segments {
     }
 
     /// The segment that is appended to.
-
     public Segment active() {
         return active;
     }

@@ -1,11 +1,12 @@
 package io.millrace.log.directory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +23,8 @@ final class BatchQueue<T> {
     private final Consumer<List<T>> consumer;
     private final Consumer<List<T>> onRejected;
 
-    /// The latest batch, if its task has not begun. Guarded by this object.
-    private @Nullable List<T> open;
+    /// The latest batch of each loop, if its task has not begun. Guarded by this object.
+    private final Map<Executor, List<T>> open = new HashMap<>();
 
     /// @param onRejected takes a batch in place of `consumer` if an executor is closed or its queue is full
     BatchQueue(Executor executor, Consumer<List<T>> consumer, Consumer<List<T>> onRejected) {
@@ -35,8 +36,8 @@ final class BatchQueue<T> {
     void add(T item, Executor loop) {
         List<T> batch;
         synchronized (this) {
-            if (open == null || open.size() == MAX_BATCH_ITEMS) open = new ArrayList<>();
-            batch = open;
+            batch = open.compute(
+                    loop, (_, last) -> last == null || last.size() == MAX_BATCH_ITEMS ? new ArrayList<>() : last);
             batch.add(item);
             if (batch.size() > 1) return;
         }
@@ -54,7 +55,7 @@ final class BatchQueue<T> {
 
     @SuppressWarnings("ReferenceEquality") // another batch may have equal items
     private synchronized List<T> close(List<T> batch) {
-        if (open == batch) open = null;
+        open.values().removeIf(latest -> latest == batch);
         return batch;
     }
 }
