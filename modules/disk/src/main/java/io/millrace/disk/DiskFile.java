@@ -58,8 +58,7 @@ public interface DiskFile extends Closeable {
     }
 
     /// Starts to write this range from the page cache to the disk, which does not make it durable. A failure
-    /// counts as
-    /// a failed [#sync], because the system reports it only once.
+    /// counts as a failed [#sync], because the system reports it only once.
     ///
     /// @param waits whether to return only when the range is written
     default void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {}

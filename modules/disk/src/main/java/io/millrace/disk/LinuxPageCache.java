@@ -85,17 +85,16 @@ final class LinuxPageCache {
         });
     }
 
-    /// See [DiskFile#writeBack]. False if the system does not support it.
-    static boolean writeBack(int descriptor, long positionBytes, long lengthBytes, boolean waits) throws IOException {
-        if (descriptor < 0 || !LinuxFeature.SYNC_FILE_RANGE.isEnabled() || !SystemCalls.link()) return false;
+    /// See [DiskFile#writeBack]. Does nothing if the system does not support it.
+    static void writeBack(int descriptor, long positionBytes, long lengthBytes, boolean waits) throws IOException {
+        if (descriptor < 0 || !LinuxFeature.SYNC_FILE_RANGE.isEnabled() || !SystemCalls.link()) return;
         int flags = waits ? WRITE | WAIT_AFTER : WRITE;
         int error = (int)
                 -SystemCalls.call(SystemCalls.Call.SYNC_FILE_RANGE, descriptor, positionBytes, lengthBytes, flags, 0);
-        if (error == 0) return true;
+        if (error == 0) return;
         if (!SystemCalls.isUnsupported(error))
             throw new IOException("writing a file back failed: " + Errno.describe(error));
         LinuxFeature.SYNC_FILE_RANGE.reportMissing(LOG::info);
-        return false;
     }
 
     /// A call for an open file.

@@ -378,7 +378,7 @@ public final class LocalDisk implements Disk {
 
         @Override
         public void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {
-            if (!LinuxPageCache.writeBack(descriptor(), positionBytes, lengthBytes, waits) && waits) sync();
+            LinuxPageCache.writeBack(descriptor(), positionBytes, lengthBytes, waits);
         }
 
         @Override

@@ -33,13 +33,13 @@ public final class StallMonitoringDisk extends ForwardingDisk {
     @Override
     public void syncFiles(List<Path> files) throws IOException {
         delegate().syncFiles(files);
-        stallDetector.onSynced();
+        if (!files.isEmpty()) stallDetector.onSynced();
     }
 
     @Override
     public void syncDirectories(List<Path> directories) throws IOException {
         delegate().syncDirectories(directories);
-        stallDetector.onSynced();
+        if (!directories.isEmpty()) stallDetector.onSynced();
     }
 
     @Override

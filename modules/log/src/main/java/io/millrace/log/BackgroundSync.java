@@ -59,6 +59,8 @@ final class BackgroundSync {
     private final Object requestLock = new Object();
     private final AtomicReference<@Nullable List<String>> unwrittenEpochs = new AtomicReference<>();
     private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
+    private final AtomicBoolean isHurried = new AtomicBoolean();
+    private final AtomicBoolean isQueued = new AtomicBoolean();
     private final AtomicBoolean isBatched = new AtomicBoolean();
     private volatile @Nullable IOException failure;
     private volatile boolean hasNeverFailed = true;
@@ -189,6 +191,15 @@ final class BackgroundSync {
         }
     }
 
+    /// Lets the requested sync overtake all paced work, because it limits what a power failure loses.
+    void hurry() {
+        if (!isHurried.compareAndSet(false, true)) return;
+        partitionDir.fileIoExecutor().runOnSyncThread(() -> {
+            isHurried.set(false);
+            syncPending();
+        });
+    }
+
     /// Requests a sync within `delayMs`, unless one is scheduled already.
     void requestSyncWithin(long delayMs, long end, List<Path> files) {
         if (!isFlushScheduled.compareAndSet(false, true)) return;
@@ -203,19 +214,20 @@ final class BackgroundSync {
     private synchronized void syncUnlessCancelled(Request request, int cancellationsAtRequest) {
         if (cancellationsAtRequest != cancellations) return;
         synchronized (requestLock) {
-            if (pending != null) {
-                // the earlier request is still pending: the recovery point must not pass it
-                pending = pending.mergedWith(request);
-                return;
-            }
+            // the recovery point must not pass an earlier request
+            pending = pending == null ? request : pending.mergedWith(request);
         }
-        process(request);
+        syncPending();
     }
 
     /// Merges the request into the pending one; at most one is pending.
     private void enqueue(Request request) {
-        if (pending == null) partitionDir.logDir().writeBack().thenFlush(this::syncPending);
         pending = pending == null ? request : pending.mergedWith(request);
+        if (!isQueued.compareAndSet(false, true)) return;
+        partitionDir.logDir().writeBack().thenFlush(() -> {
+            isQueued.set(false);
+            syncPending();
+        });
     }
 
     /// Sets the content of the leader epoch checkpoint, which is written before the recovery point advances

@@ -62,7 +62,9 @@ final class FlushScheduler {
     /// Called after a write of `bytes`; the log now ends at `end`. Requests a flush if one is due.
     void onWritten(int bytes, long end, LogConfig config) {
         unflushedBytes += bytes;
-        if (end - requestedEnd >= config.flushMessages() || isFlushDue(config)) flush(end);
+        boolean isConfigured = end - requestedEnd >= config.flushMessages();
+        if (isConfigured || isFlushDue(config)) flush(end);
+        if (isConfigured && config.durability() != Durability.FSYNC) backgroundSync.hurry();
         if (config.flushMs() == Long.MAX_VALUE) return;
         passOnEpochs();
         backgroundSync.requestSyncWithin(config.flushMs(), end, segments.filesSince(requestedEnd));

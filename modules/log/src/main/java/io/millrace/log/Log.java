@@ -446,17 +446,17 @@ public final class Log {
         return !partitionDir.diskSpace().isExhausted() && !stallDetector().isStalled();
     }
 
-    /// How long a producer has to pause after a batch, because the disk lags behind and no commit makes it wait.
-    public long producerPauseNs(int batchBytes) {
+    /// How long a producer has to pause after a request, because the disk lags behind and no commit makes it wait.
+    public long producerPauseNs(long requestBytes) {
         return config.durability() == Durability.FSYNC
                 ? 0
-                : partitionDir.logDir().writeBack().pauseNs(batchBytes);
+                : partitionDir.logDir().writeBack().pauseNs(requestBytes);
     }
 
     /// Whether a follower has to pause for the same reason.
-    public boolean isDiskBehind() {
+    public boolean pausesFollower(boolean isInSync) {
         return config.durability() != Durability.FSYNC
-                && partitionDir.logDir().writeBack().isOverLimit();
+                && partitionDir.logDir().writeBack().pausesFollower(isInSync);
     }
 
     /// Why the disk takes no records, as a message for users.

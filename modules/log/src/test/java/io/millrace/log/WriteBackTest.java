@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Segments are written to the disk as they grow, and other writes keep out of the way of commits.
@@ -110,14 +111,17 @@ class WriteBackTest {
         append(rig, 5);
         assertTrue(log.producerPauseNs(64 << 10) > 0);
         assertEquals(0, log.producerPauseNs(1 << 10));
-        assertFalse(log.isDiskBehind());
+        assertFalse(log.pausesFollower(true));
 
-        append(rig, 5);
-        assertTrue(log.producerPauseNs(100) > 0 && log.isDiskBehind());
+        append(rig, 2);
+        assertTrue(log.pausesFollower(false) && !log.pausesFollower(true));
+
+        append(rig, 3);
+        assertTrue(log.producerPauseNs(100) > 0 && log.pausesFollower(true));
 
         rig.work.runCommitsAndSyncs();
         assertEquals(0, log.producerPauseNs(1 << 20));
-        assertFalse(log.isDiskBehind());
+        assertFalse(log.pausesFollower(true));
     }
 
     /// Commits go on between the steps, and overwrite the files that have been released.
@@ -162,5 +166,20 @@ class WriteBackTest {
         }
         assertEquals(0, truncations);
         assertTrue(rig.disk.sizeBytes(rig.file(0, LogFileNames.TIME_INDEX_SUFFIX)) > 16_000);
+    }
+
+    /// These settings limit what a power failure loses.
+    @ParameterizedTest
+    @CsvSource({"flush.messages, 64", "flush.ms, 100"})
+    void aConfiguredFlushDoesNotWaitForTheBacklog(String setting, String value) throws IOException {
+        var rig = rig("durability", "page-cache", setting, value);
+        var log = rig.open();
+        append(rig, 4);
+        log.roll();
+
+        rig.work.runDelayed();
+        for (int i = 0; i < 2; i++) rig.work.runOneSync();
+
+        assertEquals(64, log.recoveryPoint());
     }
 }

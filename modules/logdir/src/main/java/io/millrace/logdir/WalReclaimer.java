@@ -156,6 +156,8 @@ final class WalReclaimer implements DiskPace.Work {
             postpone(e);
         } catch (IOException e) {
             logDir.health().fail(e);
+        } catch (RuntimeException e) {
+            logDir.health().fail(new IOException("reclaiming the write-ahead log failed unexpectedly", e));
         }
         return false;
     }

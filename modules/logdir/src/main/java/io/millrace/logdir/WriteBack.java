@@ -81,17 +81,17 @@ public final class WriteBack {
         else ranges.getLast().flushes().add(flush);
     }
 
-    /// How long a producer has to pause after a batch. Small batches are the last to be slowed down.
-    public long pauseNs(int batchBytes) {
+    /// How long a producer has to pause after a request. Small requests are the last to be slowed down.
+    public long pauseNs(long requestBytes) {
         double excess = 2.0 * backlogBytes / limitBytes - 1;
         if (excess <= 0) return 0;
-        long pauseNs = (long) (batchBytes * Math.pow(2, PAUSE_DOUBLINGS * excess));
+        long pauseNs = (long) (requestBytes * Math.pow(2, PAUSE_DOUBLINGS * excess));
         return pauseNs < MIN_PAUSE_NS ? 0 : Math.min(pauseNs, MAX_PAUSE_NS);
     }
 
-    /// Whether the backlog has exceeded its limit in spite of these pauses.
-    public boolean isOverLimit() {
-        return backlogBytes > limitBytes;
+    /// Whether a follower has to pause. If it only catches up, it leaves each producer some megabytes a second.
+    public boolean pausesFollower(boolean isInSync) {
+        return backlogBytes > (isInSync ? limitBytes : limitBytes / 4 * 3);
     }
 
     public long backlogBytes() {

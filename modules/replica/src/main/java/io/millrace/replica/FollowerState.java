@@ -186,8 +186,8 @@ final class FollowerState {
         // deleting what the leader has deleted frees space here, too
         boolean needsSpace = fetched.records().hasRemaining() || !isInSync();
         if (needsSpace && !partition.takesRecords()) return new Action.Backoff(log.refusalReason());
+        if (needsSpace && log.pausesFollower(isInSync())) return new Action.Backoff("the disk lags behind");
         failures = 0;
-        if (needsSpace && log.isDiskBehind()) return new Action.Backoff("the disk lags behind");
         long previousEnd = log.endOffset();
         var failure = append(fetched.records(), fetched.age());
         if (failure != null) return failure;

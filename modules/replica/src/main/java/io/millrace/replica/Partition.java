@@ -468,8 +468,8 @@ public final class Partition implements Replica {
     }
 
     /// See [Log#producerPauseNs].
-    public long producerPauseNs(int batchBytes) {
-        return log.producerPauseNs(batchBytes);
+    public long producerPauseNs(long requestBytes) {
+        return log.producerPauseNs(requestBytes);
     }
 
     @Override

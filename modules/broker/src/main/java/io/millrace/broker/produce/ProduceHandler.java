@@ -80,6 +80,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
     /// @param takesOnlyDuplicates see [PrivateTag#ONLY_DUPLICATES]
     private record RequestOptions(
             RequestContext context,
+            long recordBytes,
             AppendOptions appendOptions,
             @Nullable String transactionalId,
             short version,
@@ -131,8 +132,13 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         boolean isFromNode = ConnectionState.isNode(context.connection()) && !PrivateTag.RELAYED.isIn(request);
         var options = new AppendOptions(acks, request.timeoutMs());
         var ownOptions = isFromNode ? options.fromNode() : options;
+        long recordBytes = 0;
+        for (var batch : batches)
+            if (batch.data().records() != null)
+                recordBytes += batch.data().records().sizeInBytes();
         var requestOptions = new RequestOptions(
                 context,
+                recordBytes,
                 ownOptions,
                 request.transactionalId(),
                 context.version(),
@@ -256,7 +262,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         }
         if (request.takesOnlyDuplicates() && partition.isLeader() && !isDuplicate(partition, records))
             return Promise.completed(refused(Errors.UNKNOWN_PRODUCER_ID, release));
-        long pauseNs = partition.producerPauseNs(records.remaining());
+        long pauseNs = partition.producerPauseNs(request.recordBytes());
         if (pauseNs > 0)
             Shards.execute(
                     request.context().shard(),

@@ -13,7 +13,7 @@ public enum LinuxFeature {
     SENDFILE("the JDK sends records, with more system calls"),
     CACHESTAT("older records are verified each time that they are read"),
     FADVISE("reading old records may load more than is needed"),
-    SYNC_FILE_RANGE("segments are synced as they grow"),
+    SYNC_FILE_RANGE("segments are written to the disk in bursts"),
     LEASES("large files are deleted in one step"),
     DIRECT_IO("scrubbing reads through the page cache"),
     BOOT_ID("every crash of the node is treated as a power failure");

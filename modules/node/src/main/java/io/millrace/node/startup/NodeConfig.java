@@ -109,8 +109,7 @@ public record NodeConfig(
     }
 
     /// How much each log directory may leave unwritten in the page cache. With the launcher's heap, all together
-    /// take 3%
-    /// of the memory; Linux begins to write in bulk at 10%.
+    /// take 3% of the memory; Linux begins to write in bulk at 10%.
     public long maxUnwrittenBytes() {
         return Math.clamp(Runtime.getRuntime().maxMemory() / 4 / logDirs.size(), 32L << 20, 1L << 30);
     }
