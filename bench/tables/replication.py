@@ -11,7 +11,7 @@ from .produce import receive_and_write
 NODES, PARTITIONS = 3, 12
 REPLICATED = {"conns": 4, "window": 2, "parts_per_req": 4, "acks": ALL}
 CATCH_UP_LIMIT_S = 600
-RATES_MB = 2, 4, 8, 16, 32, 64, 128
+RATES_MB = 2, 4, 8, 16, 32, 64
 GOOD_P99_MS, OVERLOADED_P50_MS = 10, 50
 
 
@@ -32,17 +32,19 @@ def saturated(cluster):
 
 
 def rising_rates(cluster):
-    """Beyond the first rate at which requests queue up, a cluster counts as overloaded."""
-    system.wait_for_page_reporting()
+    """Beyond the first rate at which requests queue up, a cluster counts as overloaded. All rounds use one topic, so
+    that no deletion disturbs them."""
     keeps_up = True
     with cluster.topic(PARTITIONS) as topic:
         load.wait_until_quiet(cluster)
+        system.wait_for_page_reporting()
         for megabytes in RATES_MB:
-            figures = load.NO_LATENCY if not keeps_up else load.unless_overloaded(
+            rounds = [load.NO_LATENCY if not keeps_up else load.unless_overloaded(
                 lambda: load.paced(cluster, topic, conns=2, records=RECORDS_IN_16_KIB, seconds=8, warmup=1,
                                    rate=megabytes * 1e6 / RECORDS_IN_16_KIB / load.KIB))
-            yield f"rate{megabytes}", figures
-            keeps_up = figures != load.NO_LATENCY and figures["ack_p50_ms"] < OVERLOADED_P50_MS
+                      for _ in range(cluster.options.rounds)]
+            yield from ((f"rate{megabytes}", figures) for figures in rounds)
+            keeps_up = any(figures != load.NO_LATENCY and figures["ack_p50_ms"] < OVERLOADED_P50_MS for figures in rounds)
 
 
 class HighestGoodRate:
@@ -93,8 +95,8 @@ def limits(machine):
 TABLE = Table(
     "Three nodes, with TLS between them",
     [*(target.column for target in COMPARED), LIMIT],
-    [Step([target.encrypted() for target in COMPARED], saturated, rising_rates, latency, java_producer, nodes=NODES,
-          warm=True),
+    [Step([target.encrypted() for target in COMPARED], latency, saturated, java_producer, once=[rising_rates],
+          nodes=NODES, warm=True),
      Limits(limits),
      Step([MILLRACE], catching_up("limited", gigabytes=1.5), nodes=NODES, warm=True),
      Step([MILLRACE], catching_up("unlimited", gigabytes=4), nodes=NODES, warm=True,
