@@ -58,7 +58,9 @@ public final class SlowRequests {
         for (var request : slowest)
             for (var cause : sampleCauses(request, activities))
                 percents.merge(cause, 100.0 / slowest.size() / SAMPLES_PER_REQUEST, Double::sum);
-        System.out.printf("%d requests took %.1f ms or more:%n", slowest.size(), slowest.getLast().durationNs() / 1e6);
+        System.out.printf(
+                "%d requests took %.1f ms or more:%n",
+                slowest.size(), slowest.getLast().durationNs() / 1e6);
         percents.entrySet().stream()
                 .filter(entry -> entry.getValue() >= 1)
                 .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
@@ -67,12 +69,15 @@ public final class SlowRequests {
 
     private static List<String> sampleCauses(Span request, List<Activity> activities) {
         var overlapping = activities.stream()
-                .filter(other -> other.span().contains(request.startNs()) || request.contains(other.span().startNs()))
+                .filter(other -> other.span().contains(request.startNs())
+                        || request.contains(other.span().startNs()))
                 .toList();
         var causes = new ArrayList<String>();
         for (int i = 0; i < SAMPLES_PER_REQUEST; i++) {
             long timeNs = request.startNs() + request.durationNs() * i / SAMPLES_PER_REQUEST;
-            causes.add(causeAmong(overlapping.stream().filter(other -> other.span().contains(timeNs)).toList()));
+            causes.add(causeAmong(overlapping.stream()
+                    .filter(other -> other.span().contains(timeNs))
+                    .toList()));
         }
         return causes;
     }
@@ -90,7 +95,9 @@ public final class SlowRequests {
 
     private static Activity activityOf(RecordedEvent event) {
         var span = new Span(toNs(event.getStartTime()), toNs(event.getEndTime()));
-        var thread = event.hasField("eventThread") && event.getThread() != null ? String.valueOf(event.getThread().getJavaName()) : "";
+        var thread = event.hasField("eventThread") && event.getThread() != null
+                ? String.valueOf(event.getThread().getJavaName())
+                : "";
         var type = event.getEventType().getName();
         if (type.equals("jdk.FileWrite") && thread.startsWith("millrace-loop"))
             return new Activity(span, Kind.LOOP_WRITE, "event loop in a write to a file");
@@ -98,9 +105,11 @@ public final class SlowRequests {
             return new Activity(span, Kind.BACKGROUND, "beside a background sync");
         return switch (type) {
             case "jdk.GCPhasePause" -> new Activity(span, Kind.COLLECTION, "garbage collection");
-            case "millrace.LoopIteration" -> new Activity(span, Kind.ITERATION, "event loop busy: " + event.getString("activity"));
+            case "millrace.LoopIteration" ->
+                new Activity(span, Kind.ITERATION, "event loop busy: " + event.getString("activity"));
             case "millrace.Commit" -> new Activity(span, Kind.COMMIT, "commit");
-            case "millrace.BackgroundWrite" -> new Activity(span, Kind.BACKGROUND, "beside a background " + event.getString("operation"));
+            case "millrace.BackgroundWrite" ->
+                new Activity(span, Kind.BACKGROUND, "beside a background " + event.getString("operation"));
             case "jdk.Compilation" -> new Activity(span, Kind.COMPILATION, "beside the JIT compiler");
             default -> new Activity(span, Kind.OTHER, type);
         };
