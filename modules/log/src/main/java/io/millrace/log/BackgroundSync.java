@@ -254,6 +254,7 @@ final class BackgroundSync {
             if (epochs != null) writeEpochs(epochs);
             unwrittenEpochs.compareAndSet(epochs, null);
             if (request.derivedState() != null) writeDerivedState(request.derivedState(), request.rolls());
+            partitionDir.logDir().writeBack().writeNow(request.files());
             sync(request.files());
             segmentCheckpoint.write();
             advanceRecoveryPoint(request.end());

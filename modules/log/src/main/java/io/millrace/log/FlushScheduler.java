@@ -120,7 +120,10 @@ final class FlushScheduler {
         requestedBaseOffset = segments.active().baseOffset();
         passOnEpochs();
         segmentCheckpoint.capture(segments.all(), epochs);
-        backgroundSync.requestSyncOfClosedSegments(requestedBaseOffset, segments.filesSince(requestedEnd));
+        var files = segments.filesSince(requestedEnd);
+        // By then the new segment may have a large backlog. The sync of the directory keeps its name.
+        files.remove(segments.active().files().recordFile());
+        backgroundSync.requestSyncOfClosedSegments(requestedBaseOffset, files);
         requestedEnd = Math.max(requestedEnd, requestedBaseOffset);
     }
 

@@ -12,8 +12,10 @@ import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +28,8 @@ class WriteBackTest {
     private long writtenBytes;
     private long writtenBeforeSync = -1;
     private boolean isBroken;
+    private final Set<String> writtenRanges = new HashSet<>();
+    private final Set<Path> syncedFiles = new HashSet<>();
     private int truncations;
 
     private LogFixture rig(String... settings) {
@@ -49,7 +53,7 @@ class WriteBackTest {
                     @Override
                     public void writeBack(long positionBytes, long lengthBytes, boolean waits) throws IOException {
                         if (isBroken) throw new IOException("the disk is broken");
-                        assertEquals(writtenBytes, positionBytes);
+                        if (!waits || !writtenRanges.add(path + "@" + positionBytes)) return;
                         assertTrue(lengthBytes <= RANGE_BYTES && positionBytes + lengthBytes <= sizeBytes());
                         writtenBytes += lengthBytes;
                     }
@@ -57,6 +61,7 @@ class WriteBackTest {
                     @Override
                     public void sync() throws IOException {
                         writtenBeforeSync = writtenBytes;
+                        syncedFiles.add(path);
                         super.sync();
                     }
                 };
@@ -181,5 +186,20 @@ class WriteBackTest {
         for (int i = 0; i < 2; i++) rig.work.runOneSync();
 
         assertEquals(64, log.recoveryPoint());
+        assertTrue(log.sizeBytes() - writtenBeforeSync < RANGE_BYTES, "its own records are written in steps");
+    }
+
+    /// On a slow disk, that sync would hold up commits for seconds.
+    @Test
+    void aRollDoesNotSyncTheBacklogOfTheNewSegment() throws IOException {
+        var rig = rig("durability", "page-cache");
+        var log = rig.open();
+        append(rig, 1);
+        log.roll();
+        append(rig, 4);
+        rig.work.runCommitsAndSyncs();
+
+        assertEquals(16, log.recoveryPoint());
+        assertFalse(syncedFiles.contains(rig.file(16, LogFileNames.LOG_SUFFIX)));
     }
 }

@@ -2,11 +2,13 @@ package io.millrace.logdir;
 
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskPace;
+import io.millrace.model.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,9 @@ public final class WriteBack {
 
     private static final int MAX_RANGES_PER_STEP = 16;
 
+    /// After a longer step, the next has fewer ranges.
+    private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /// A producer pauses for 1 ns per byte at half of the limit. Up to the limit, that doubles so many times.
     private static final int PAUSE_DOUBLINGS = 14;
 
@@ -39,6 +44,7 @@ public final class WriteBack {
     private record Range(Path segment, long fromBytes, long toBytes, List<Runnable> flushes) {}
 
     private final Disk disk;
+    private final Clock clock;
     private final DiskPace pace;
     private final long limitBytes;
 
@@ -48,9 +54,13 @@ public final class WriteBack {
     private volatile long backlogBytes;
     private boolean isStarted;
 
+    /// Only for the sync thread.
+    private int rangesPerStep = 1;
+
     /// @param disk reports a failed write-back like a failed sync
     /// @param limitBytes producers are slowed down so that the backlog stays below it
-    public WriteBack(Disk disk, DiskPace pace, long limitBytes) {
+    public WriteBack(Disk disk, Clock clock, DiskPace pace, long limitBytes) {
+        this.clock = clock;
         this.disk = disk;
         this.pace = pace;
         this.limitBytes = limitBytes;
@@ -81,6 +91,23 @@ public final class WriteBack {
         else ranges.getLast().flushes().add(flush);
     }
 
+    /// Writes the backlog of files that are about to be synced: without pauses, but in steps, between which
+    /// commits
+    /// get their turn. On the sync thread.
+    public void writeNow(Set<Path> files) {
+        List<Range> rest;
+        synchronized (this) {
+            rest = ranges.stream()
+                    .filter(range -> files.contains(range.segment()))
+                    .toList();
+        }
+        for (int done = 0; done < rest.size(); ) {
+            var step = rest.subList(done, Math.min(rest.size(), done + rangesPerStep));
+            write(step);
+            done += step.size();
+        }
+    }
+
     /// How long a producer has to pause after a request. Small requests are the last to be slowed down.
     public long pauseNs(long requestBytes) {
         double excess = 2.0 * backlogBytes / limitBytes - 1;
@@ -100,7 +127,7 @@ public final class WriteBack {
 
     private synchronized List<Range> nextRanges() {
         return ranges.stream()
-                .limit(Math.clamp(backlogBytes / URGENT_BYTES, 1, MAX_RANGES_PER_STEP))
+                .limit(Math.clamp(backlogBytes / URGENT_BYTES, 1, rangesPerStep))
                 .toList();
     }
 
@@ -112,6 +139,14 @@ public final class WriteBack {
     private synchronized boolean continues() {
         isStarted = !ranges.isEmpty();
         return isStarted;
+    }
+
+    private void write(List<Range> step) {
+        long startNs = clock.monotonicNs();
+        if (step.size() > 1) for (var range : step) write(range, false);
+        for (var range : step) write(range, true);
+        boolean isLong = clock.monotonicNs() - startNs > MAX_STEP_NS;
+        rangesPerStep = Math.clamp(isLong ? step.size() / 2L : step.size() + 1L, 1, MAX_RANGES_PER_STEP);
     }
 
     private void write(Range range, boolean waits) {
@@ -128,8 +163,7 @@ public final class WriteBack {
         public boolean step() {
             var next = nextRanges();
             try {
-                if (next.size() > 1) for (var range : next) write(range, false);
-                for (var range : next) write(range, true);
+                write(next);
             } finally {
                 onWritten(next.size());
             }

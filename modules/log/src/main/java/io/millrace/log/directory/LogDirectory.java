@@ -110,7 +110,7 @@ public final class LogDirectory implements AutoCloseable {
                 openFiles,
                 priority,
                 pace,
-                new WriteBack(disk, pace, dependencies.limits().maxUnwrittenBytes()),
+                new WriteBack(disk, clock, pace, dependencies.limits().maxUnwrittenBytes()),
                 dependencies.producerBudget(),
                 metrics);
         this.cleaner = new LogCleaner(context, dependencies.metrics());
