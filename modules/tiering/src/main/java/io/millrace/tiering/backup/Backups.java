@@ -246,13 +246,17 @@ public final class Backups {
         });
     }
 
-    /// A command that fails is made up for by the next tick.
+    /// A command that fails is made up for by the next tick. It must not wait for a quorum that is away: that may
+    /// return from a snapshot, and with this time it would take its newer backups for old ones.
     private void advance(StoreClock clock) {
         if (clock.equals(StoreClock.NONE)) return;
-        send(new StoreCommand.AdvanceStoreClock(clock)).thenAccept(response -> {
-            if (response instanceof ControllerResponse.Refused)
-                LOG.debug("the clock of the store was not advanced: {}", response);
-        });
+        access.latestImage()
+                .require(
+                        _ -> access.context().peers().mayAcknowledge(Long.MAX_VALUE),
+                        Failure.Kind.REFUSED,
+                        "this node has no contact with the quorum")
+                .then(_ -> access.submit(new StoreCommand.AdvanceStoreClock(clock)))
+                .onFailure(failure -> LOG.debug("the clock of the store was not advanced: {}", failure.message()));
     }
 
     private Promise<ControllerResponse> send(ControllerCommand command) {
