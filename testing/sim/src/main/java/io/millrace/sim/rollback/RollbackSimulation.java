@@ -51,6 +51,7 @@ public final class RollbackSimulation implements Simulation {
     private final List<Integer> nodes;
     private final Scope scope;
     private final boolean isTiered;
+    private final boolean hasSurvivor;
     private final Operator operator;
     private final RunningClients clients;
     private final StoredRecords stored;
@@ -60,14 +61,20 @@ public final class RollbackSimulation implements Simulation {
 
     /// @param trace receives a line for each event of interest; null for none
     public RollbackSimulation(long seed, @Nullable Consumer<String> trace) {
+        this(seed, false, trace);
+    }
+
+    /// @param hasSurvivor two tiered nodes, of which the voter goes back while the other keeps running
+    public RollbackSimulation(long seed, boolean hasSurvivor, @Nullable Consumer<String> trace) {
+        this.hasSurvivor = hasSurvivor;
         random = new SplittableRandom(seed);
         simulation = new SimulationContext(random.split(), trace);
         timeline = new Timeline(simulation.eventQueue());
-        scope = random.nextInt(3) == 0 ? Scope.ONE_NODE : pick(List.of(Scope.values()));
-        int size = scope == Scope.FIRST_NODE_BEFORE_GROWTH ? random.nextInt(3, 5) : pick(List.of(1, 2, 2, 3, 3, 3, 4));
+        scope = hasSurvivor || random.nextInt(3) == 0 ? Scope.ONE_NODE : pick(List.of(Scope.values()));
+        int size = hasSurvivor ? 2 : drawSize();
         var settings = new TreeMap<>(Timers.dormancy(seed));
         settings.put(OutageSettings.RESTART_WAIT.name(), "" + RESTART_WAIT_MS);
-        isTiered = random.nextInt(6) == 0;
+        isTiered = hasSurvivor || random.nextInt(6) == 0;
         site = isTiered
                 ? Site.tiered(bucket, simulation, size, 1, settings, random.split())
                 : new Site(simulation, size, 1, settings, random.split());
@@ -75,6 +82,10 @@ public final class RollbackSimulation implements Simulation {
         operator = new Operator(site, random.split());
         clients = new RunningClients(site, random.split());
         stored = new StoredRecords(site);
+    }
+
+    private int drawSize() {
+        return scope == Scope.FIRST_NODE_BEFORE_GROWTH ? random.nextInt(3, 5) : pick(List.of(1, 2, 2, 3, 3, 3, 4));
     }
 
     @Override
@@ -108,7 +119,7 @@ public final class RollbackSimulation implements Simulation {
         var snapshots = new TreeMap<Integer, Runnable>();
         var restored = switch (scope) {
             case NOBODY -> List.<Integer>of();
-            case ONE_NODE -> List.of(pick(nodes));
+            case ONE_NODE -> List.of(hasSurvivor ? 1 : pick(nodes));
             case VOTERS, FIRST_NODE_BEFORE_GROWTH -> site.image().properties().voters();
             case ALL -> nodes;
         };
@@ -151,8 +162,9 @@ public final class RollbackSimulation implements Simulation {
     private List<Written> restore(Map<Integer, Runnable> snapshots) {
         var image = site.image();
         operator.stop(nodes.stream()
-                .filter(id ->
-                        snapshots.containsKey(id) || image.properties().voters().contains(id) || random.nextBoolean())
+                .filter(id -> snapshots.containsKey(id)
+                        || image.properties().voters().contains(id)
+                        || (!hasSurvivor && random.nextBoolean()))
                 .toList());
         timeline.runFor(MIN_OUTAGE_MS);
         snapshots.values().forEach(Runnable::run);

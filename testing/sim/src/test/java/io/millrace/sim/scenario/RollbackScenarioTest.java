@@ -1,6 +1,11 @@
 package io.millrace.sim.scenario;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.millrace.sim.rollback.RollbackSimulation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Disks go back to snapshots, with their Raft logs, while clients run.
 class RollbackScenarioTest {
@@ -10,5 +15,11 @@ class RollbackScenarioTest {
     @Test
     void noIdIsIssuedAgainAndNoSurvivingRecordIsDeleted() {
         Scenario.ROLLBACKS.runSeeds(DEFAULT_SEEDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {70, 71, 128, 146})
+    void aSurvivorDoesNotMakeTheNewerBackupsOfARestoredVoterLookOld(long seed) {
+        assertDoesNotThrow(new RollbackSimulation(seed, true, null)::run);
     }
 }
