@@ -90,7 +90,9 @@ final class StaleSegments {
     /// Whether the batches need not be read. Without a checkpoint, that could be all batches of the node.
     private boolean isKnownToEndAt(Segment segment, long nextBase) throws IOException {
         if (!listed.isEmpty() || hasEarlierTopic) return listedEnd(segment) == nextBase && listed.containsKey(nextBase);
-        return nextBase < recoveryPoint
+        // the index of a compacted segment may be from before a merge
+        return !isCompacted
+                && nextBase < recoveryPoint
                 && segment.timeIndex().count() > 0
                 && segment.timeIndex().readLastOffset() < nextBase;
     }
