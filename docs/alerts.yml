@@ -52,7 +52,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partitions have replicas that are not in sync"
-          action: "A node is down or too slow: check `millrace node list` and its disk. See docs/failures.md."
+          action: "A node is down or too slow: check `millrace node list` and its disk. See docs/operate/failures.md."
 
       # One restart of a node does not fire it.
       - alert: MillraceIsrShrinks
@@ -68,14 +68,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has committed records of {{ $labels.topic }} that their leader has lost"
-          action: "Its log says how to save them. See 'A disk is restored from a snapshot' in docs/failures.md."
+          action: "Its log says how to save them. See 'A disk is restored from a snapshot' in docs/operate/failures.md."
 
       - alert: MillraceStrayDirectories
         expr: millrace_stray_directories{job="millrace"} > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has set records aside in {{ $labels.dir }}, where retention does not apply"
-          action: "Read and delete the directories that its log names. See 'A disk is restored from a snapshot' in docs/failures.md."
+          action: "Read and delete the directories that its log names. See 'A disk is restored from a snapshot' in docs/operate/failures.md."
 
       - alert: MillraceMissingReplicas
         expr: max(millrace_partitions_missing_replicas{job="millrace"}) > 0
@@ -226,7 +226,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value }} % of its budget for {{ $labels.kind }}"
-          action: "Find the client that creates them, or give the nodes a larger heap; see docs/client-state.md."
+          action: "Find the client that creates them, or give the nodes a larger heap; see docs/operate/client-state.md."
 
       - alert: MillraceProducersRefused
         expr: increase(millrace_producers_refused_total{job="millrace"}[5m]) > 0

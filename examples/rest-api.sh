@@ -7,7 +7,7 @@
 #
 #   NODE=https://node1.example.com:9644 LOGIN=billing:secret examples/rest-api.sh
 #
-# It creates a topic and a user, and deletes them at the end. docs/http.md describes the API.
+# It creates a topic and a user, and deletes them at the end. docs/develop/http.md describes the API.
 set -eu
 
 api=${NODE:-http://127.0.0.1:9644}/api/v1

@@ -13,8 +13,9 @@ import jdk.jfr.consumer.RecordingFile;
 
 /// Attributes the time of the slowest hundredth of the requests to what the nodes were doing meanwhile.
 ///
-/// Arguments: the file of `rawload latency --trace`, and a flight recording of each node (docs/latency.md). The
-/// times are the client's, because a node does not see a request wait in its socket.
+/// Arguments: the file of `rawload latency --trace`, and a flight recording of each node
+/// (docs/operate/latency.md). The times are the client's, because a node does not see a request wait in its
+/// socket.
 public final class SlowRequests {
     private static final int SAMPLES_PER_REQUEST = 20;
 

@@ -1,4 +1,4 @@
-"""The tables of docs/benchmarks.md. Each module has one, with its loads."""
+"""The tables of docs/reference/benchmarks.md. Each module has one, with its loads."""
 from . import (background, controller, failover, groups, http, links, partitions, produce, read, replication,
                scale, startup, storage, tools, transactions, volume)
 

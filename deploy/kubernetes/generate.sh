@@ -3,7 +3,7 @@
 set -eu
 objects=$(helm template millrace "$(dirname "$0")/../helm/millrace" --set security.tokenSecret=millrace)
 cat <<'END'
-# A cluster of three nodes on Kubernetes 1.27 or newer. docs/kubernetes.md describes how to use and to scale it.
+# A cluster of three nodes on Kubernetes 1.27 or newer. docs/operate/kubernetes.md describes how to use and to scale it.
 # generate.sh makes this file from the Helm chart.
 #
 #   kubectl create secret generic millrace --from-literal=token="$(openssl rand -hex 32)"

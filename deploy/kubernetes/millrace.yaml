@@ -1,4 +1,4 @@
-# A cluster of three nodes on Kubernetes 1.27 or newer. docs/kubernetes.md describes how to use and to scale it.
+# A cluster of three nodes on Kubernetes 1.27 or newer. docs/operate/kubernetes.md describes how to use and to scale it.
 # generate.sh makes this file from the Helm chart.
 #
 #   kubectl create secret generic millrace --from-literal=token="$(openssl rand -hex 32)"
@@ -35,7 +35,7 @@ metadata:
     app.kubernetes.io/part-of: millrace
 data:
   millrace.properties: |
-    # Your settings; docs/configuration.md lists them.
+    # Your settings; docs/reference/configuration.md lists them.
   cluster.env: |
     PEERS=millrace-0.millrace-nodes.$NAMESPACE.svc:9093,millrace-1.millrace-nodes.$NAMESPACE.svc:9093,millrace-2.millrace-nodes.$NAMESPACE.svc:9093
   defaults.properties: |
@@ -130,7 +130,7 @@ data:
         : "${ACLS:=enforced}" "${HTTPS:=enabled}"
       elif [ -z "${ACLS:-}" ] || [ -z "${HTTPS:-}" ]; then
         echo "WARN this cluster keeps the security settings of release 0.3; to turn on ACLs and HTTPS," \
-          "see docs/kubernetes.md" >&2
+          "see docs/operate/kubernetes.md" >&2
         add_listener PLAINTEXT 127.0.0.1:9094 127.0.0.1:9094
       fi
     }

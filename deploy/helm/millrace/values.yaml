@@ -1,4 +1,4 @@
-# docs/kubernetes.md has examples. All objects are named after the release.
+# docs/operate/kubernetes.md has examples. All objects are named after the release.
 
 image:
   repository: millrace
@@ -33,7 +33,7 @@ controllers:
   tolerations: []
   affinity: {}
 
-# Settings of all nodes, from docs/configuration.md.
+# Settings of all nodes, from docs/reference/configuration.md.
 settings: {}
 # More environment variables of all nodes, such as MILLRACE_JVM_OPTS, in the syntax of a container.
 env: []
@@ -100,7 +100,7 @@ monitoring:
 
 # Runs `millrace apply` after each installation and upgrade.
 apply:
-  # The owner and the lists of docs/apply.md: topics, views, queues, schemas, users, acls and quotas.
+  # The owner and the lists of docs/operate/apply.md: topics, views, queues, schemas, users, acls and quotas.
   objects: {}
   # Lets objects with an owner lose records or replicas.
   allowLoss: false

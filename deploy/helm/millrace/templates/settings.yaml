@@ -3,7 +3,7 @@ kind: ConfigMap
 {{ include "millrace.metadata" (list . (print .Release.Name "-settings")) }}
 data:
   millrace.properties: |
-    # Your settings; docs/configuration.md lists them.
+    # Your settings; docs/reference/configuration.md lists them.
     {{- range $name, $value := pick .Values.objectStore "url" "endpoint" "region" }}
     {{- if $value }}
     object.store.{{ $name }}={{ $value }}

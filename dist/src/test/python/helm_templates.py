@@ -45,7 +45,7 @@ class ChartTest(unittest.TestCase):
         self.assertEqual([version, version], [chart["version"], chart["appVersion"]])
 
     def test_the_examples_of_the_manual_pass_the_linter(self):
-        examples = re.findall("```yaml\n(.*?)```", (CHECKOUT / "docs/kubernetes.md").read_text(), re.DOTALL)
+        examples = re.findall("```yaml\n(.*?)```", (CHECKOUT / "docs/operate/kubernetes.md").read_text(), re.DOTALL)
         run("helm", "lint", "--strict", CHART, "--values=-", text="".join(examples))
         self.assertIn(("Job", "events-apply"), render(yaml.safe_load("".join(examples))))
 

@@ -1,4 +1,4 @@
-"""Follows docs/testing.md in a clone of the repository in the directory argv[1], and in a project outside of it.
+"""Follows docs/develop/testing.md in a clone of the repository in the directory argv[1], and in a project outside of it.
 
 The commands and the code are taken from the page. Like a reader, this installs into the local Maven repository.
 """
@@ -66,7 +66,7 @@ def create_project(clone, page, project):
 def follow(repository, work):
     clone, project = work / "millrace", work / "orders"
     subprocess.run(["git", "clone", "--quiet", "--depth", "1", repository.as_uri(), clone], check=True)
-    page = (clone / "docs/testing.md").read_text()
+    page = (clone / "docs/develop/testing.md").read_text()
     subprocess.run(re.search("`(mvn [^`]*)`", page)[1].split(), cwd=clone, check=True)
 
     create_project(clone, page, project)

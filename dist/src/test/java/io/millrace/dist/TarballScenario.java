@@ -40,7 +40,7 @@ class TarballScenario {
         var manual = names(Path.of("../docs"));
         manual.remove("decisions");
         assertEquals(manual, names(home.resolve("docs")));
-        assertTrue(names(home.resolve("docs")).contains("cli.md"));
+        assertTrue(names(home.resolve("docs/reference")).contains("cli.md"));
         assertEquals(new TreeSet<>(List.of("millrace")), names(home.resolve("bin")));
         for (var module : List.of("node", "cli")) {
             assertTrue(Files.exists(home.resolve("lib/io.millrace." + module + "-" + VERSION + ".jar")), module);

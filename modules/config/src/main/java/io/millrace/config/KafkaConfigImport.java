@@ -104,7 +104,9 @@ public record KafkaConfigImport(List<Setting> settings, List<StartupConfig.Probl
         // the files of Kafka's brokers alone would give a cluster with one voter
         if (name.equals(ServerSettings.PROCESS_ROLES.name()))
             return Setting.omitted(
-                    entry, Outcome.LEFT_OUT, "a node has both roles; for dedicated controllers see docs/cluster.md");
+                    entry,
+                    Outcome.LEFT_OUT,
+                    "a node has both roles; for dedicated controllers see docs/operate/cluster.md");
         return switch (SettingRegistry.findForServer(name)) {
             case SettingRegistry.Known(var key) -> convertKnown(entry, key);
             case SettingRegistry.Accepted _ when ValueReferences.isProviderSetting(name) -> Setting.taken(entry);

@@ -19,7 +19,8 @@ public final class KafkaSettingNotes {
     private static final String TUNED = "needs no tuning here";
     private static final String BALANCED = "the cluster balances itself; see cluster.balance";
     private static final String PLUGIN = "plugins in Java cannot be loaded";
-    private static final String STORE = "tiered storage is built in: set object.store.url; see docs/object-storage.md";
+    private static final String STORE =
+            "tiered storage is built in: set object.store.url; see docs/operate/object-storage.md";
     private static final String METRICS = "metrics for Prometheus are at http.listen";
 
     private static final Map<String, String> NAMES = Map.ofEntries(

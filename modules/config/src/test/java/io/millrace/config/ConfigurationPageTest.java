@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Generates `docs/configuration.md` from the keys. If it is out of date, `mvn -pl :config -am test
+/// Generates `docs/reference/configuration.md` from the keys. If it is out of date, `mvn -pl :config -am test
 /// -Dmillrace.docs.write=true` rewrites it.
 class ConfigurationPageTest {
 
-    private static final Path PAGE = Path.of("..", "..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "reference", "configuration.md");
 
     @Test
     void thePageIsUpToDate() throws IOException {
@@ -25,7 +25,7 @@ class ConfigurationPageTest {
         assertEquals(
                 now,
                 there,
-                "docs/configuration.md is out of date; run: mvn -pl :config -am test -Dmillrace.docs.write=true");
+                "docs/reference/configuration.md is out of date; run: mvn -pl :config -am test -Dmillrace.docs.write=true");
     }
 
     @Test

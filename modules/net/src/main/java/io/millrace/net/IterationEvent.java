@@ -8,8 +8,8 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Threshold;
 
-/// For the flight recorder (docs/latency.md). Create it only once the recorder is initialized: loading an event
-/// class starts the recorder's machinery.
+/// For the flight recorder (docs/operate/latency.md). Create it only once the recorder is initialized: loading an
+/// event class starts the recorder's machinery.
 @Name("millrace.LoopIteration")
 @Label("Loop Iteration")
 @Description("Requests of this event loop wait meanwhile")

@@ -118,9 +118,9 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
               --rack RACK            The rack of this node; replicas of a partition are spread over racks.
               --http HOST:PORT       Where health, metrics and the REST API are (default: 127.0.0.1:9644), or 'off'.
               --object-store URL     Keep older records and backups in s3://BUCKET/PREFIX, or in the folder
-                                     file:///PATH. The same on all nodes; see docs/object-storage.md.
+                                     file:///PATH. The same on all nodes; see docs/operate/object-storage.md.
               --restore-from URL     As --object-store, but a first node without data begins with the newest
-                                     backup there, and takes the store over; see docs/restore.md.
+                                     backup there, and takes the store over; see docs/operate/restore.md.
               --at TIME              Restore the last backup until then, such as 2026-12-24T18:00:00Z or -2h.
               --dry-run              Print the report of the restore, and change nothing. With --json, as JSON.
               --take-over ID         Restore at once, even if the cluster with this id still uses the store.
@@ -129,10 +129,10 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
               --set KEY=VALUE        One setting. May be repeated.
               --insecure             No TLS and no logins: everybody who can connect may do everything.
               --container            The default command of the image: read KAFKA_* variables instead of
-                                     options; see docs/containers.md.
+                                     options; see docs/start/containers.md.
               --help                 Show this.
 
-            Settings have Kafka's names; docs/configuration.md lists them. Options override --set, and --set files.
+            Settings have Kafka's names; docs/reference/configuration.md lists them. Options override --set, and --set files.
 
             Exit codes:
               1    the node could not start; a message says why

@@ -73,7 +73,7 @@ record StartupBanner(
                 """;
             case MISSING -> """
                   login clients need a user. There is no admin.properties for the administrator in the data directory:
-                        see "If no administrator can log in" in docs/security.md
+                        see "If no administrator can log in" in docs/operate/security.md
                 """;
         };
     }

@@ -90,7 +90,7 @@ class StartupBannerTest {
     void theNodeThatShouldHaveTheFilesSaysThatTheyAreMissing() {
         var missing = banner(new Administrator(DATA, SettingsFiles.MISSING, false));
         assertTrue(missing.contains("There is no admin.properties"), missing);
-        assertTrue(missing.contains("docs/security.md"), missing);
+        assertTrue(missing.contains("docs/operate/security.md"), missing);
         assertTrue(missing.contains("--command-config admin.properties"), missing);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An operator records a running node, as docs/latency.md describes.
+/// An operator records a running node, as docs/operate/latency.md describes.
 @Tag("full")
 @MillraceOnly("Kafka has no events of its own")
 class FlightRecorderScenario {

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// Follows `docs/migrating.md` from Apache Kafka to Millrace, while applications of each kind run. The commands
-/// are those of the page; only the address of Kafka is replaced.
+/// Follows `docs/migrate/migrating.md` from Apache Kafka to Millrace, while applications of each kind run. The
+/// commands are those of the page; only the address of Kafka is replaced.
 @MillraceOnly("Kafka has no links")
 @Tag("full")
 @Weight(3)
 class MigrationScenario {
 
-    private static final Path PAGE = Path.of("..", "..", "docs", "migrating.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "migrate", "migrating.md");
     private static final String PROGRAM = "millrace ";
     private static final String ORDERS = "orders";
     private static final String PAYMENTS = "payments";

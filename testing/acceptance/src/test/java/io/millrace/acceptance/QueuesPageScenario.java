@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// Runs the examples in `docs/queues.md` from top to bottom, as they are written. Only the addresses of the node and
-/// the path of the worker are replaced.
+/// Runs the examples in `docs/develop/queues.md` from top to bottom, as they are written. Only the addresses of
+/// the node and the path of the worker are replaced.
 @MillraceOnly("the page describes Millrace")
 @Tag("full")
 class QueuesPageScenario {
 
     private static final Path HOME = Millrace.launcher().resolve("../..").normalize();
-    private static final Path PAGE = Path.of("..", "..", "docs", "queues.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "develop", "queues.md");
     private static final String WORKER = "Worker.java";
     private static final String PYTHON = "python3 ";
 

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Follows `docs/rabbitmq.md` with a real RabbitMQ, and compares imported views with its routing.
+/// Follows `docs/migrate/rabbitmq.md` with a real RabbitMQ, and compares imported views with its routing.
 @MillraceOnly("bridges are Millrace's")
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Weight(2)
 class RabbitScenario {
 
-    private static final Path PAGE = Path.of("..", "..", "docs", "rabbitmq.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "migrate", "rabbitmq.md");
 
     private static RabbitServer rabbit;
     private static BrokerProcess broker;

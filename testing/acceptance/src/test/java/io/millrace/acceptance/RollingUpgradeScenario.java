@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades three nodes of the previous release by the steps of `docs/upgrading.md`, while clients write and read.
-/// That release has restored the cluster from a backup, and a node goes back to it on the way.
+/// Upgrades three nodes of the previous release by the steps of `docs/operate/upgrading.md`, while clients write
+/// and read. That release has restored the cluster from a backup, and a node goes back to it on the way.
 @Tag("full")
 @MillraceOnly("the releases are Millrace's")
 @Weight(3)

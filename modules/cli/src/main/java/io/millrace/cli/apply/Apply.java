@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         description = "Create and change the topics, queues, views, schemas, users, ACLs and quotas of a YAML file.",
         footer = {
             "",
-            "Everything is checked before the first change. A second run changes nothing. See docs/apply.md.",
+            "Everything is checked before the first change. A second run changes nothing. See docs/operate/apply.md.",
             "Example: millrace apply -f cluster.yaml --dry-run",
             "JSON: {\"dryRun\",\"steps\":[],\"warnings\":[],\"costs\":[]}"
         })

@@ -31,6 +31,6 @@ final class EmptyReplicas {
         }
         throw CommandException.notFound(
                 "found no log files, but the checkpoints in %s show records, or are damaged".formatted(data),
-                "the files may be lost: see docs/failures.md");
+                "the files may be lost: see docs/operate/failures.md");
     }
 }

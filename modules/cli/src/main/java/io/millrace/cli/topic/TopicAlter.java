@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Everything is checked before the first change.",
             "Adding partitions moves keys, but not their existing records; --dry-run says what share of the keys.",
-            "With --keep-order, it names the clients that the order cannot cover. See docs/partitions.md.",
+            "With --keep-order, it names the clients that the order cannot cover. See docs/develop/partitions.md.",
             "New replicas are copied in the background. With --wait, the command returns when they are in sync;",
             "it then gives up after --timeout, here a day by default, but the copying goes on.",
             "JSON: {\"name\",\"partitions\":{\"from\",\"to\"} or null,\"replicas\":{\"from\",\"to\"} or null,",

@@ -80,6 +80,6 @@ final class UserCreate extends AdminCommand {
                 .loginSettings()
                 .map(file -> "to connect as %s: copy %s, and change the name and the password in the copy"
                         .formatted(name, file))
-                .orElse("to connect as %s: see 'Connect a client' in docs/security.md".formatted(name));
+                .orElse("to connect as %s: see 'Connect a client' in docs/operate/security.md".formatted(name));
     }
 }

@@ -12,7 +12,7 @@ public final class SickNodes {
             "check its disk and its network; it returns by itself when it has been healthy for its probation";
 
     public static final String CUT_OFF_ADVICE =
-            "ask another node, and check the network between the nodes; if no other node runs, see docs/failures.md";
+            "ask another node, and check the network between the nodes; if no other node runs, see docs/operate/failures.md";
 
     private SickNodes() {}
 

@@ -44,7 +44,8 @@ public record AddPartitions(String topic, int from, int to, boolean keepsOrder, 
         if (isCompacted(after) && !isCompacted(before))
             throw new ClientException(new Failure.Conflict(
                     "a compacted topic cannot grow in key order: old values of moved keys would stay for ever",
-                    "copy %s to a new topic with more partitions; see docs/partitions.md".formatted(wanted.name())));
+                    "copy %s to a new topic with more partitions; see docs/develop/partitions.md"
+                            .formatted(wanted.name())));
         return new AddPartitions(wanted.name(), from, to, true, isCompacted(before) && !isCompacted(after));
     }
 

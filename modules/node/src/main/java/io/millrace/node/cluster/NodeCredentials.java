@@ -112,7 +112,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
         if (joinOptions.peers().hasOthers() && isAlone(dir))
             LOG.warn(
                     "the settings name the nodes at {}, but {} has cluster {}, which no other node has joined."
-                            + " Nodes that have data of their own are separate clusters; see docs/cluster.md",
+                            + " Nodes that have data of their own are separate clusters; see docs/operate/cluster.md",
                     joinOptions.peers().others(),
                     dir,
                     identity.clusterId());

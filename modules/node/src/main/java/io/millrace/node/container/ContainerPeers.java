@@ -20,7 +20,7 @@ final class ContainerPeers {
 
     private static final String HOW_TO_JOIN =
             "give all brokers KAFKA_CONTROLLER_QUORUM_VOTERS=ID@HOST:9099,... with the"
-                    + " id and the host name of each broker, and the same " + TOKEN + "; see docs/containers.md";
+                    + " id and the host name of each broker, and the same " + TOKEN + "; see docs/start/containers.md";
 
     private final Container container;
     private final DraftSettings draft;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the machine with docs/production.md. It only warns: a node starts on any machine.
+/// Compares the machine with docs/operate/production.md. It only warns: a node starts on any machine.
 ///
 /// @param proc        where Linux has its `/proc`
 /// @param openFiles   the limit of the process; 0 if unknown
@@ -39,7 +39,8 @@ public record ProductionChecklist(Path proc, long openFiles, long heapBytes, lon
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         var checklist = new ProductionChecklist(
                 Path.of("/proc"), NodeConfig.openFilesLimit(), heapBytes, system.getTotalMemorySize());
-        for (var problem : checklist.problems(config.logDirs())) LOG.warn("{}; see docs/production.md", problem);
+        for (var problem : checklist.problems(config.logDirs()))
+            LOG.warn("{}; see docs/operate/production.md", problem);
     }
 
     /// What is wrong, each with its remedy, and what could not be checked.

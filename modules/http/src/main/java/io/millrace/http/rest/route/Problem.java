@@ -169,7 +169,12 @@ public final class Problem extends Exception {
                         "each replica needs a node of its own; GET /api/v1/nodes lists them",
                         code.name());
             case INVALID_CONFIG ->
-                new Problem(400, "invalid setting", detail, "docs/configuration.md lists all settings", code.name());
+                new Problem(
+                        400,
+                        "invalid setting",
+                        detail,
+                        "docs/reference/configuration.md lists all settings",
+                        code.name());
             case TOPIC_DELETION_DISABLED ->
                 new Problem(409, "conflict", detail, "set delete.topic.enable=true on the nodes", code.name());
             case NON_EMPTY_GROUP ->
