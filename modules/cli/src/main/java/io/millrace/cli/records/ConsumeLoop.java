@@ -174,22 +174,20 @@ final class ConsumeLoop {
     /// @param timeout how long joining the group may take
     void consumeInGroup(String topic, boolean bounded, Duration timeout)
             throws CommandException, DamagedRecordException {
-        var membership = new Membership();
+        var membership = new Membership(bounded);
         consumer.subscribe(List.of(topic), membership);
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
         try {
             while (shouldContinue()) {
                 if (arePositionsStale) {
                     consumer.unsubscribe();
                     arePositionsStale = false;
-                    if (bounded) membership.hasJoined = false;
-                    deadlineNs = System.nanoTime() + timeout.toNanos();
+                    membership.awaitAssignment();
                     consumer.subscribe(List.of(topic), membership);
                 }
                 poll();
                 updateCommittable();
                 if (!membership.hasJoined) {
-                    if (System.nanoTime() - deadlineNs > 0) throw joinTimedOut(timeout);
+                    if (System.nanoTime() - membership.joiningSinceNs > timeout.toNanos()) throw joinTimedOut(timeout);
                     continue;
                 }
                 // After the maximum, fetched records are dropped, so the positions do not show what was printed.
@@ -326,10 +324,22 @@ final class ConsumeLoop {
     /// Commits and discards offsets when the group revokes partitions.
     private final class Membership implements ConsumerRebalanceListener {
 
+        private final boolean isBounded;
         private boolean hasJoined;
+        private long joiningSinceNs = System.nanoTime();
 
         /// When it last had something to read.
         private long busyNs;
+
+        Membership(boolean isBounded) {
+            this.isBounded = isBounded;
+        }
+
+        /// A member may have no partitions during a rebalance, which a bounded run must not take for its end.
+        void awaitAssignment() {
+            if (isBounded) hasJoined = false;
+            joiningSinceNs = System.nanoTime();
+        }
 
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
@@ -351,6 +361,7 @@ final class ConsumeLoop {
         private void discard(Collection<TopicPartition> partitions) {
             for (var offsets : List.of(endOffsets, firstUnprinted, committable, committed))
                 offsets.keySet().removeAll(partitions);
+            awaitAssignment();
         }
     }
 }

@@ -8,9 +8,11 @@ import io.millrace.model.Splits;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -41,6 +43,24 @@ class ConsumeLoopTest {
     }
 
     @Test
+    void aRebalanceIsNotTheEndOfTheRecords() throws Exception {
+        var partition = new TopicPartition("orders", 0);
+        var out = new ByteArrayOutputStream();
+        try (var consumer = new EagerConsumer()) {
+            consumer.updateBeginningOffsets(Map.of(partition, 0L));
+            consumer.updateEndOffsets(Map.of(partition, 1L));
+            consumer.schedulePollTask(() -> consumer.rebalance(List.of(partition)));
+            consumer.schedulePollTask(() -> consumer.rebalance(List.of()));
+            consumer.schedulePollTask(() -> {
+                consumer.rebalance(List.of(partition));
+                consumer.addRecord(new ConsumerRecord<>("orders", 0, 0, new byte[0], Utils.utf8("last")));
+            });
+            loop(consumer, 2, out).consumeInGroup("orders", true, Duration.ofMinutes(1));
+        }
+        assertEquals("last\n", out.toString(StandardCharsets.UTF_8));
+    }
+
+    @Test
     void aNewChildIsPrintedAfterItsParent() throws Exception {
         var splits = new Splits(List.of(Split.open(0, 1, 2, 0).with(Split.State.SEALED, 1)));
         var out = new ByteArrayOutputStream();
@@ -61,5 +81,28 @@ class ConsumeLoopTest {
         var printer =
                 new RecordPrinter(new Format.Plain(Codec.TEXT), false, false, false, "\n", new StandardOutput(out));
         return new ConsumeLoop(consumer, printer, max, new StopRequest(consumer::wakeup), Duration.ZERO);
+    }
+
+    /// Like the real consumer, it can return from a poll between a revocation and the next assignment.
+    private static final class EagerConsumer extends MockConsumer<byte[], byte[]> {
+
+        EagerConsumer() {
+            super("earliest");
+        }
+
+        @Override
+        public synchronized void subscribe(Collection<String> topics, ConsumerRebalanceListener listener) {
+            super.subscribe(topics, new ConsumerRebalanceListener() {
+                @Override
+                public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+                    listener.onPartitionsRevoked(partitions);
+                }
+
+                @Override
+                public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                    if (!partitions.isEmpty()) listener.onPartitionsAssigned(partitions);
+                }
+            });
+        }
     }
 }
