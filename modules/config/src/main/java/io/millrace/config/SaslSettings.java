@@ -31,6 +31,12 @@ public final class SaslSettings {
             .doc("After this time a client must log in again, which newer clients do automatically; 0 for never."
                     + " Tokens may expire sooner.");
 
+    public static final ConfigKey<Boolean> SCRAM_FOR_PLAIN_USERS = ConfigKey.ofBoolean(
+                    "sasl.scram.plain.users.enable", false)
+            .doc(
+                    "Whether the users in a listener's login module of PLAIN can also log in with SCRAM. A stored user of the"
+                            + " same name comes first.");
+
     public static final ConfigKey<String> JWKS_URL = ConfigKey.ofString("sasl.oauthbearer.jwks.endpoint.url", "")
             .doc("Where the identity provider publishes the keys that sign its tokens: an https URL, or a file URL.");
 
@@ -68,6 +74,7 @@ public final class SaslSettings {
     public static final List<ConfigKey<?>> ALL = List.of(
             MECHANISMS,
             MAX_SESSION,
+            SCRAM_FOR_PLAIN_USERS,
             JWKS_URL,
             JWKS_REFRESH,
             TOKEN_ISSUER,

@@ -147,6 +147,7 @@ class KafkaDefinitionsTest {
                         "leader.replication.throttled.rate",
                         "leadership.allowed",
                         "link.iam.brokers",
+                        "sasl.scram.plain.users.enable",
                         "log.dir.reserve.bytes",
                         "log.durability",
                         "log.record.validation",

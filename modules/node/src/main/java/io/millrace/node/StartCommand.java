@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,10 @@ import org.slf4j.LoggerFactory;
 final class StartCommand {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
+
+    /// The Kafka modules of Testcontainers wait for one of these phrases.
+    private static final String KAFKA_READY_LINE = "For tools that wait for Kafka's log: Kafka Server started,"
+            + " [KafkaServer id=%d] started, Transitioning from RECOVERY to RUNNING";
 
     private StartCommand() {}
 
@@ -47,7 +52,7 @@ final class StartCommand {
             return;
         }
         var setup = PeerSetup.of(settings.texts(), options.joinOptions(System.getenv()));
-        serve(setup.texts(), setup.options(), options.restoreOptions(), startNs);
+        serve(setup.texts(), setup.options(), options.restoreOptions(), node -> bannerText(node, startNs));
     }
 
     /// The same for `start --container`.
@@ -57,16 +62,24 @@ final class StartCommand {
         var setup = ContainerSetup.of(Container.current());
         for (var note : setup.settings().warnings()) LOG.info("{}", note);
         for (var warning : setup.warnings()) LOG.warn("{}", warning);
-        serve(setup.settings().texts(), setup.joinOptions(), RestoreOptions.NONE, startNs);
+        serve(
+                setup.settings().texts(),
+                setup.joinOptions(),
+                RestoreOptions.NONE,
+                node -> bannerText(node, startNs) + "\n"
+                        + KAFKA_READY_LINE.formatted(node.config().nodeId()));
     }
 
     private static void serve(
-            Map<String, String> texts, JoinOptions joinOptions, RestoreOptions restoreOptions, long startNs)
+            Map<String, String> texts,
+            JoinOptions joinOptions,
+            RestoreOptions restoreOptions,
+            Function<NodeServer, String> banner)
             throws StartupException, InterruptedException {
         for (var feature : LinuxFeature.values()) if (!feature.isEnabled()) feature.reportMissing(LOG::info);
         for (boolean isFirst = true; ; isFirst = false) {
             try (var node = NodeServer.open(texts, joinOptions, restoreOptions, new SystemClock())) {
-                if (isFirst) System.out.println(bannerText(node, startNs));
+                if (isFirst) System.out.println(banner.apply(node));
                 System.out.flush();
                 if (isFirst)
                     Thread.ofPlatform()

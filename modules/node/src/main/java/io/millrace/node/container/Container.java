@@ -2,7 +2,11 @@ package io.millrace.node.container;
 
 import io.millrace.node.cluster.AdvertisedHost;
 import io.millrace.node.startup.StartupException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +19,11 @@ import java.util.function.Supplier;
 /// @param hostName    the name by which other containers reach this container; may ask the DNS
 public record Container(Map<String, String> environment, Path root, Supplier<String> hostName) {
 
+    /// A file or a directory that is mounted into the container.
+    ///
+    /// @param type of the file system
+    record Mount(String path, String type) {}
+
     /// The container of this process.
     public static Container current() {
         return new Container(System.getenv(), Path.of("/"), AdvertisedHost::hostName);
@@ -23,6 +32,23 @@ public record Container(Map<String, String> environment, Path root, Supplier<Str
     /// The file with an absolute path in the container.
     Path file(String path) {
         return Path.of(root.toString(), path).normalize();
+    }
+
+    /// The mounts, without the root directory and those of the kernel.
+    List<Mount> mounts() throws StartupException {
+        var file = file("/proc/self/mounts");
+        try {
+            // each line has the device, the mount point, the type, and more
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.split(" ", -1))
+                    .map(fields -> new Mount(fields[1].translateEscapes(), fields[2]))
+                    .filter(mount -> !mount.path().matches("/|/(dev|proc|sys)(/.*)?"))
+                    .toList();
+        } catch (IOException e) {
+            throw new StartupException(
+                    file + " cannot be read, so the volumes are unknown: use `start --data DIR` instead", e);
+        }
     }
 
     /// The value of a variable. Compose passes a variable that is not defined as an empty one.

@@ -3,6 +3,7 @@ package io.millrace.node.container;
 import io.millrace.config.HostPort;
 import io.millrace.config.ListenerSpec;
 import io.millrace.config.ListenerSpec.Protocol;
+import io.millrace.config.PeerSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.SettingRegistry;
 import io.millrace.node.startup.DataDirSetup;
@@ -40,7 +41,10 @@ final class ContainerListeners {
         this.container = container;
         this.draft = draft;
         var names = ServerSettings.CONTROLLER_LISTENERS.name();
-        if (draft.has(ServerSettings.PROCESS_ROLES.name())) draft.setDefault(names, "CONTROLLER");
+        boolean hasControllerPort = draft.has(PeerSettings.VOTERS.name())
+                && draft.text(LISTENERS).contains("CONTROLLER://")
+                && !draft.text(ADVERTISED).contains("CONTROLLER://");
+        if (hasControllerPort || draft.has(ServerSettings.PROCESS_ROLES.name())) draft.setDefault(names, "CONTROLLER");
         this.controllerNames =
                 draft.items(names).stream().map(ContainerListeners::normalize).toList();
     }

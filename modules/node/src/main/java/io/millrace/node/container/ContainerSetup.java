@@ -19,7 +19,8 @@ public record ContainerSetup(StartupConfig settings, JoinOptions joinOptions, Li
     /// @throws StartupException if a value is wrong; or if the node would be less secure than the variables say,
     ///     touch Kafka's data, or stay apart from its cluster
     public static ContainerSetup of(Container container) throws StartupException {
-        var draft = KafkaVariables.read(container);
+        var files = new MountedFiles(container);
+        var draft = KafkaVariables.read(container, files);
         var dataDir = new DataVolumes(container, draft).choose();
         var listeners = new ContainerListeners(container, draft);
         var peers = new ContainerPeers(container, draft, listeners);
@@ -32,11 +33,14 @@ public record ContainerSetup(StartupConfig settings, JoinOptions joinOptions, Li
             listeners.configure(dataDir, peers.hasOtherNodes());
             joinOptions = peers.configure();
         }
-        new ImageCertificates(container, draft).configure(listeners.forClients(), dataDir);
-        new ImageUsers(container, draft).configure(listeners.forClients());
+        new ImageCertificates(container, draft, files).configure(listeners.forClients(), dataDir);
+        new ImageUsers(container, draft, files).configure(listeners.forClients());
         var unused = new UnusedSettings(draft, listeners);
         unused.removeUnsupported();
         unused.removeWithoutListener(draft.validate().values());
+        files.warnOfUnused(draft);
+        if (container.variable("MILLRACE_TOKEN_FILE").isPresent())
+            draft.warn("MILLRACE_TOKEN_FILE has no effect: set MILLRACE_TOKEN");
         var settings = draft.validate();
         for (var open : Listeners.of(settings.values()).withoutLogin(settings.values()))
             draft.warn("everybody who can reach %s connects without a login, as %s says"

@@ -5,7 +5,6 @@ import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,7 +151,7 @@ final class DataVolumes {
     }
 
     private boolean isVolume(String mountPoint, String type) {
-        if (mountPoint.matches("/|/(dev|proc|sys)(/.*)?")) return false;
+
         boolean isInMemory = type.equals("tmpfs");
         if (!NOT_FOR_DATA.matcher(mountPoint).matches()) return !(isInMemory && mountPoint.equals("/tmp"));
         if (isInMemory) return false;
@@ -162,20 +161,11 @@ final class DataVolumes {
     }
 
     private List<Path> readVolumes() throws StartupException {
-        var file = container.file("/proc/self/mounts");
-        try {
-            // each line has the device, the mount point, the type, and more
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .lines()
-                    .map(line -> line.split(" ", -1))
-                    .filter(fields -> isVolume(fields[1].translateEscapes(), fields[2]))
-                    .map(fields -> container.file(fields[1].translateEscapes()))
-                    .filter(Files::isDirectory)
-                    .distinct()
-                    .toList();
-        } catch (IOException e) {
-            throw new StartupException(
-                    file + " cannot be read, so the volumes are unknown: use `start --data DIR` instead", e);
-        }
+        return container.mounts().stream()
+                .filter(mount -> isVolume(mount.path(), mount.type()))
+                .map(mount -> container.file(mount.path()))
+                .filter(Files::isDirectory)
+                .distinct()
+                .toList();
     }
 }

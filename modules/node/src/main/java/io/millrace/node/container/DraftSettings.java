@@ -68,6 +68,12 @@ final class DraftSettings {
         settings.put(name, new StartupConfig.Value(text, source));
     }
 
+    /// Sets the value, and tells the user if it replaces another value.
+    void override(String name, String text, String source) {
+        ignore(name, source + " overrides it");
+        set(name, text, source);
+    }
+
     /// Sets the value, and keeps the source.
     void set(String name, String text) {
         set(name, text, source(name));

@@ -23,10 +23,12 @@ final class ImageCertificates {
 
     private final Container container;
     private final DraftSettings draft;
+    private final MountedFiles files;
 
-    ImageCertificates(Container container, DraftSettings draft) {
+    ImageCertificates(Container container, DraftSettings draft, MountedFiles files) {
         this.container = container;
         this.draft = draft;
+        this.files = files;
     }
 
     /// Sets the `ssl.*` settings for these listeners.
@@ -53,7 +55,7 @@ final class ImageCertificates {
             var name = "ssl." + store + ".filename";
             var source = draft.source(name);
             if (draft.has(name))
-                draft.set(
+                draft.override(
                         "ssl." + store + ".location",
                         container.file(SECRETS + draft.take(name)).toString(),
                         source);
@@ -66,21 +68,22 @@ final class ImageCertificates {
             // the value may be the password itself, by mistake
             if (!Files.isReadable(file))
                 throw StartupException.usage(source + " must name a readable file in " + SECRETS);
-            draft.set(secret + ".password", SettingsFile.read(file, source).strip(), source);
+            draft.override(secret + ".password", SettingsFile.read(file, source).strip(), source);
         }
     }
 
     private void readBitnamiVariables(List<ListenerSpec> listeners) throws StartupException {
+        renameUnlessSet("tls.client.auth", TlsSettings.CLIENT_AUTH.name());
+        renameUnlessSet("tls.truststore.file", "ssl.truststore.location");
         // unlike Kafka, Bitnami's image requires client certificates by default
         if (listeners.stream().anyMatch(listener -> listener.protocol() == Protocol.SSL))
-            draft.setDefault("tls.client.auth", "required");
-        if (draft.has(TlsSettings.CLIENT_AUTH.name())) draft.take("tls.client.auth");
-        else draft.rename("tls.client.auth", TlsSettings.CLIENT_AUTH.name());
+            draft.setDefault(TlsSettings.CLIENT_AUTH.name(), "required");
         var directory = BITNAMI_DIRECTORIES.stream()
                 .map(container::file)
                 .filter(Files::isDirectory)
                 .findFirst();
         if (directory.isEmpty()) return;
+        files.markUsed(directory.get());
         var password = draft.take("certificate.password");
         if (!password.isEmpty()) draft.setDefault("ssl.key.password", password);
         if (draft.take("tls.type").equalsIgnoreCase("PEM")) {
@@ -93,6 +96,11 @@ final class ImageCertificates {
                     directory.get().resolve("kafka." + store + ".jks").toString());
             if (!password.isEmpty()) draft.setDefault("ssl." + store + ".password", password);
         }
+    }
+
+    private void renameUnlessSet(String name, String setting) {
+        if (draft.has(setting)) draft.ignore(name, draft.source(setting) + " overrides it");
+        else draft.rename(name, setting);
     }
 
     private void readPemFiles(Path directory) throws StartupException {

@@ -7,9 +7,9 @@ import io.millrace.node.startup.StartupException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,13 +25,16 @@ final class KafkaVariables {
     /// this variable, a `NAME=VALUE` in each line, with a carriage return for each line break of a value.
     private static final String DROPPED_BY_SHELL = "MILLRACE_KAFKA_VARIABLES";
 
-    private static final List<String> CONFIG_DIRECTORIES = List.of(
-            "/etc/kafka",
-            "/opt/kafka/config",
-            "/opt/bitnami/kafka/config",
-            "/opt/bitnami/kafka/conf",
-            "/bitnami/kafka/config",
-            "/mnt/shared/config");
+    /// `NAME_FILE` names a file with the value of `NAME`, as in Bitnami's image.
+    private static final String FILE_SUFFIX = ".file";
+
+    /// The names besides settings whose values can be in a file.
+    private static final Set<String> BITNAMI_NAMES =
+            Set.of("client.users", "client.passwords", "certificate.password", "tls.type", "tls.client.auth", "opts");
+
+    /// An empty value turns delegation tokens off. Other empty variables are skipped: Compose passes a variable that
+    /// is not defined as an empty one, and an empty authorizer would open the cluster.
+    private static final Pattern RESTRICTS_IF_EMPTY = Pattern.compile("delegation\\.token\\.(secret|master)\\.key");
 
     /// What Kubernetes defines for each service whose name begins with `kafka`, as `NAME=VALUE`.
     private static final Pattern SERVICE_LINK =
@@ -39,21 +42,59 @@ final class KafkaVariables {
 
     private KafkaVariables() {}
 
-    static DraftSettings read(Container container) throws StartupException {
+    static DraftSettings read(Container container, MountedFiles files) throws StartupException {
         var draft = new DraftSettings();
-        for (var directory : CONFIG_DIRECTORIES) {
-            var file = container.file(directory + "/server.properties");
-            // a file that cannot be read may turn on access control
-            if (!Files.notExists(file)) readFile(file, draft);
+        for (var file : files.find("server.properties")) {
+            readFile(file, draft);
+            files.markUsed(file);
         }
-        variables(container).forEach((variable, value) -> {
+        for (var entry : variables(container).entrySet()) {
+            var variable = entry.getKey();
             var name = settingName(variable);
-            draft.ignore(name, variable + " overrides it");
-            boolean isProperty = SettingRegistry.findForServer(name) instanceof SettingRegistry.Known;
-            draft.set(name, isProperty ? unescape(value) : value, variable);
-        });
+            var value = entry.getValue();
+            if (namesFile(name) && isReadableFile(container.file(value))) {
+                files.markUsed(container.file(value));
+                set(
+                        draft,
+                        withoutFileSuffix(name),
+                        SettingsFile.read(container.file(value), variable).strip(),
+                        variable);
+            } else {
+                set(draft, name, isKnown(name) ? unescape(value) : value, variable);
+            }
+        }
         container.variable("CLUSTER_ID").ifPresent(id -> draft.set("cluster.id", id, "CLUSTER_ID"));
         return draft;
+    }
+
+    private static void set(DraftSettings draft, String name, String value, String variable) {
+        if (!value.isBlank()) {
+            draft.override(name, value, variable);
+        } else if (RESTRICTS_IF_EMPTY.matcher(name).matches() && !draft.has(name)) {
+            draft.set(name, "", variable);
+            draft.warn(variable + " is empty, and an empty key turns delegation tokens off");
+        } else {
+            draft.warn(variable
+                    + " has no effect: it is empty. To set an empty value, mount /etc/kafka/server.properties");
+        }
+    }
+
+    /// Whether this is the name for a file that has the value of another name.
+    static boolean namesFile(String name) {
+        if (!name.endsWith(FILE_SUFFIX) || isKnown(name)) return false;
+        return isKnown(withoutFileSuffix(name)) || BITNAMI_NAMES.contains(withoutFileSuffix(name));
+    }
+
+    private static String withoutFileSuffix(String name) {
+        return name.substring(0, name.length() - FILE_SUFFIX.length());
+    }
+
+    private static boolean isKnown(String name) {
+        return SettingRegistry.findForServer(name) instanceof SettingRegistry.Known;
+    }
+
+    private static boolean isReadableFile(Path file) {
+        return Files.isRegularFile(file) && Files.isReadable(file);
     }
 
     /// In the order in which they override each other.
@@ -73,7 +114,6 @@ final class KafkaVariables {
 
     private static boolean isSetting(String variable, String value) {
         return variable.startsWith(PREFIX)
-                && !value.isBlank()
                 && !SERVICE_LINK.matcher(variable + "=" + value).matches();
     }
 
@@ -100,6 +140,6 @@ final class KafkaVariables {
             var invalid = properties.invalidLines().getFirst();
             throw StartupException.usage("%s:%d: %s".formatted(file, invalid.line(), invalid.message()));
         }
-        for (var entry : properties.entries()) draft.set(entry.name(), entry.value(), file + ":" + entry.line());
+        for (var entry : properties.entries()) draft.override(entry.name(), entry.value(), file + ":" + entry.line());
     }
 }

@@ -103,12 +103,14 @@ final class UnusedSettings {
         var name = unknown.name();
         if (JVM_OPTIONS.matcher(name).matches())
             return "MILLRACE_JVM_OPTS has the options of the JVM and the log level";
+        if (KafkaVariables.namesFile(name)) return "it does not name a readable file";
         if (name.startsWith("zookeeper.")) return "a node needs no ZooKeeper";
         return switch (name) {
             case "cluster.id", "kraft.cluster.id" -> "a new cluster chooses its own id";
             case "create.topics" -> "create topics with `millrace topic create` or `millrace apply`";
             case "client.users", "client.passwords" -> "no listener has SASL";
-            case "tls.type", "tls.client.auth" -> "no listener uses certificates in /opt/bitnami/kafka/config/certs";
+            case "tls.type", "tls.client.auth", "tls.truststore.file" ->
+                "no listener uses certificates in /opt/bitnami/kafka/config/certs";
             default -> KafkaSettingNotes.of(name).orElse("it " + unknown.reason());
         };
     }

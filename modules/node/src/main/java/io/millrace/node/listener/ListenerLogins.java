@@ -39,8 +39,7 @@ public record ListenerLogins(
         var sessions = sessions(values, listener);
         var keys = sessions.containsKey(SaslSettings.OAUTHBEARER) ? keys(values, listener) : null;
         var tokens = keys == null ? TokenVerifier.NONE : new JwtVerifier(tokenRules(values, listener), keys, clock);
-        return new ListenerLogins(
-                new SaslLogin.Settings(sessions, users(values, listener), tokens, kerberos(values, listener)), keys);
+        return new ListenerLogins(settings(values, listener, tokens), keys);
     }
 
     /// The logins after a change of the settings. Tokens are checked as before.
@@ -53,7 +52,17 @@ public record ListenerLogins(
             throw StartupException.usage(
                     "listener %s: OAUTHBEARER can only be added in the settings that the node is started with"
                             .formatted(listener));
-        return new SaslLogin.Settings(sessions, users(values, listener), before.tokens(), kerberos(values, listener));
+        return settings(values, listener, before.tokens());
+    }
+
+    private static SaslLogin.Settings settings(ConfigValues values, String listener, TokenVerifier tokens)
+            throws StartupException {
+        return new SaslLogin.Settings(
+                sessions(values, listener),
+                users(values, listener),
+                tokens,
+                kerberos(values, listener),
+                TlsSettings.get(values, listener, SaslSettings.SCRAM_FOR_PLAIN_USERS));
     }
 
     /// Checks the keytab, if there is one. Must not be called on an event loop.

@@ -4,10 +4,12 @@ import static io.millrace.node.container.FakeContainer.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.node.listener.ListenerLogins;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
+import io.millrace.request.login.SaslLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -23,6 +25,9 @@ class ContainerSecurityTest {
     private static final String OPEN = "KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092";
     private static final String SASL = "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092";
     private static final String JAAS = "KAFKA_OPTS=-Djava.security.auth.login.config=/jaas";
+
+    private static final String ADA =
+            "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_ada=\"x\"; };";
 
     private final FakeContainer container;
 
@@ -124,10 +129,78 @@ class ContainerSecurityTest {
 
     @Test
     void usersAreReadFromTheJaasFile() throws Exception {
-        container.write(
-                "jaas",
-                "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_ada=\"x\"; };");
+        container.write("jaas", ADA);
         assertEquals(Map.of("ada", "x"), passwords(SASL, JAAS));
+        assertEquals(Map.of("ada", "x"), passwords(SASL, JAAS.replace("KAFKA_OPTS", "JAVA_TOOL_OPTIONS")));
+        container.write("opt/bitnami/kafka/config/kafka_jaas.conf", ADA);
+        assertEquals(Map.of("ada", "x"), passwords(SASL));
+    }
+
+    @Test
+    void theKeytabIsReadFromTheJaasFile() throws Exception {
+        container.write(
+                "jaas", "KafkaServer { com.sun.security.auth.module.Krb5LoginModule required keyTab=\"/keys\"; };");
+        assertContains(
+                "/keys",
+                container
+                        .settings(SASL, JAAS)
+                        .getOrDefault("listener.name.sasl_plaintext.gssapi.sasl.jaas.config", ""));
+    }
+
+    @Test
+    void usersWhoCannotLogInAreLogged() throws Exception {
+        container.write("jaas", ADA);
+        assertContains("jaas has no effect: no listener has SASL", container.log(OPEN, JAAS));
+        assertContains("lacks PLAIN", container.log(SASL, JAAS, "KAFKA_SASL_ENABLED_MECHANISMS=SCRAM-SHA-512"));
+        assertContains(
+                "KAFKA_CLIENT_USERS has no effect",
+                container.log(SASL, JAAS, "KAFKA_CLIENT_USERS=a", "KAFKA_CLIENT_PASSWORDS=b"));
+        container.write("jaas", ADA.replace("KafkaServer", "Client"));
+        assertContains("no section KafkaServer", container.log(SASL, JAAS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "opt/kafka/config/kraft/server.properties",
+                "etc/kafka/kafka.properties",
+                "etc/kafka/secrets/broker_jaas.conf",
+                "bitnami/kafka/config/certs/kafka.keystore.jks",
+                "config/server.properties"
+            })
+    void aFileThatIsNotReadIsLogged(String file) throws Exception {
+        container.mount("config");
+        container.write(file, "");
+        assertContains(file + " is not read", container.log(OPEN));
+    }
+
+    @Test
+    void valuesCanBeInFiles() throws Exception {
+        container.write("users", "a;b\n");
+        container.write("words", "x\\y;z\n");
+        assertEquals(
+                Map.of("a", "x\\y", "b", "z"),
+                passwords(
+                        SASL,
+                        "KAFKA_CLIENT_USERS=c",
+                        "KAFKA_CLIENT_USERS_FILE=/users",
+                        "KAFKA_CLIENT_PASSWORDS_FILE=/words"));
+        assertContains("readable file", container.refusal(SASL, "KAFKA_CLIENT_USERS_FILE=/missing"));
+        container.mount("opt/bitnami/kafka/config/certs");
+        var settings = container.settings(
+                "KAFKA_CFG_LISTENERS=SSL://:9092",
+                "KAFKA_CERTIFICATE_PASSWORD_FILE=/words",
+                "KAFKA_TLS_TRUSTSTORE_FILE=/users");
+        assertEquals("x\\y;z", settings.get("ssl.keystore.password"));
+        assertEquals("/users", settings.get("ssl.truststore.location"));
+    }
+
+    @Test
+    void onlyBitnamisUsersMayUseScram() throws Exception {
+        container.write("jaas", ADA);
+        assertTrue(
+                logins(SASL, "KAFKA_CLIENT_USERS=a", "KAFKA_CLIENT_PASSWORDS=b").hasScramUsers());
+        assertFalse(logins(SASL, JAAS).hasScramUsers());
     }
 
     @ParameterizedTest
@@ -143,8 +216,11 @@ class ContainerSecurityTest {
     }
 
     private Map<String, String> passwords(String... variables) throws StartupException {
+        return logins(variables).passwords();
+    }
+
+    private SaslLogin.Settings logins(String... variables) throws StartupException {
         return ListenerLogins.read(container.setup(variables).settings().values(), "SASL_PLAINTEXT", new SystemClock())
-                .settings()
-                .passwords();
+                .settings();
     }
 }

@@ -55,16 +55,41 @@ class KafkaVariablesTest {
     }
 
     @Test
-    void serviceLinksOfKubernetesAndEmptyVariablesAreNotSettings() throws Exception {
+    void serviceLinksOfKubernetesAreNotSettings() throws Exception {
         assertEquals(
                 container.setup(),
                 container.setup(
                         "KAFKA_PORT=tcp://10.0.0.1:9092",
                         "KAFKA_SERVICE_HOST=10.0.0.1",
                         "KAFKA_SERVICE_PORT_TLS=9093",
-                        "KAFKA_SSL_PORT_9093_TCP_ADDR=10.0.0.2",
-                        "KAFKA_CFG_LISTENERS=",
-                        "KAFKA_LISTENERS="));
+                        "KAFKA_SSL_PORT_9093_TCP_ADDR=10.0.0.2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_CFG_LISTENERS",
+                "KAFKA_LISTENERS",
+                "KAFKA_AUTHORIZER_CLASS_NAME",
+                "KAFKA_CLIENT_USERS_FILE"
+            })
+    void anEmptyVariableIsSkippedAndLogged(String name) throws Exception {
+        assertEquals(container.setup().settings(), container.setup(name + "=").settings());
+        assertContains(name + " has no effect: it is empty", container.log(name + "="));
+    }
+
+    @Test
+    void anEmptyKeyTurnsDelegationTokensOff() throws Exception {
+        assertEquals(
+                "", container.settings("KAFKA_DELEGATION_TOKEN_SECRET_KEY=").get("delegation.token.secret.key"));
+    }
+
+    @Test
+    void aFileThatOverridesAnotherIsLogged() throws Exception {
+        container.write("etc/kafka/server.properties", "super.users=User:a");
+        container.write("mnt/shared/config/server.properties", "super.users=User:b");
+        assertContains("etc/kafka/server.properties:1 has no effect", container.log());
+        assertFalse(container.log().contains("is not read"));
     }
 
     @ParameterizedTest

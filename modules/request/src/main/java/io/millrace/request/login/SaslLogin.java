@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,13 @@ public final class SaslLogin {
     /// @param passwords users that only this listener has, for PLAIN
     /// @param tokens    checks tokens, for OAUTHBEARER
     /// @param kerberos  for GSSAPI; null if that is not allowed
+    /// @param hasScramUsers whether `passwords` are also for SCRAM
     public record Settings(
             Map<String, Duration> sessions,
             Map<String, String> passwords,
             TokenVerifier tokens,
-            @Nullable TicketVerifier kerberos) {
+            @Nullable TicketVerifier kerberos,
+            boolean hasScramUsers) {
 
         public Settings {
             sessions = InsertionOrdered.copyOf(sessions);
@@ -46,7 +49,7 @@ public final class SaslLogin {
 
         /// Without GSSAPI.
         public Settings(Map<String, Duration> sessions, Map<String, String> passwords, TokenVerifier tokens) {
-            this(sessions, passwords, tokens, null);
+            this(sessions, passwords, tokens, null, false);
         }
 
         @Override
@@ -149,7 +152,13 @@ public final class SaslLogin {
             case SaslSettings.OAUTHBEARER -> new TokenExchange(current.tokens());
             case SaslSettings.GSSAPI -> new KerberosExchange(Objects.requireNonNull(current.kerberos()));
             case DELEGATION_TOKEN -> new TokenSecretExchange(accessControl, tokenSecrets, clock);
-            default -> new ScramExchange(mechanism, accessControl, tokenSecrets, clock);
+            default ->
+                new ScramExchange(
+                        mechanism,
+                        current.hasScramUsers() ? current.passwords() : Map.of(),
+                        accessControl,
+                        tokenSecrets,
+                        clock);
         };
         this.mechanism = mechanism;
         this.isBare = isBare;
@@ -216,7 +225,8 @@ public final class SaslLogin {
         user = newUser;
         userMechanism = mechanism;
         checked = null;
-        isUserOfListener = mechanism.equals(SaslSettings.PLAIN) && newUser.credential() == null;
+        boolean hasPassword = mechanism.equals(SaslSettings.PLAIN) || ScramMechanism.isScram(mechanism);
+        isUserOfListener = hasPassword && newUser.credential() == null;
         var session = newUser.session(settings.get().sessions().getOrDefault(mechanism, Duration.ZERO));
         sessionStartNs = nowNs;
         sessionNs = session.isZero() ? NEVER : session.toNanos();

@@ -11,6 +11,7 @@ import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Map;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.Uuid;
@@ -33,6 +34,7 @@ final class ScramExchange implements SaslExchange {
     private record Challenge(ScramCredential credential, String nonce, String messages) {}
 
     private final String mechanism;
+    private final Map<String, String> passwords;
     private final Supplier<AccessControlImage> accessControl;
     private final DelegationTokenSecrets tokenSecrets;
     private final Clock clock;
@@ -50,12 +52,15 @@ final class ScramExchange implements SaslExchange {
     private @Nullable DelegationToken token;
 
     /// @param mechanism SCRAM-SHA-256 or SCRAM-SHA-512
+    /// @param passwords those of the users in the listener's settings that may use SCRAM, by name
     ScramExchange(
             String mechanism,
+            Map<String, String> passwords,
             Supplier<AccessControlImage> accessControl,
             DelegationTokenSecrets tokenSecrets,
             Clock clock) {
         this.mechanism = mechanism;
+        this.passwords = passwords;
         this.accessControl = accessControl;
         this.tokenSecrets = tokenSecrets;
         this.clock = clock;
@@ -86,7 +91,7 @@ final class ScramExchange implements SaslExchange {
     private LoginStep beginWithPassword(ScramFirstMessage first) {
         var user = new ScramUser(userName, mechanism);
         var stored = accessControl.get().scramCredentials().get(user);
-        if (stored == null) return refuseUser("there is no such user with a password for " + mechanism);
+        if (stored == null) return beginWithUserOfListener(first);
         password = new StoredPassword(user, stored);
         var base64 = Base64.getDecoder();
         return challenge(
@@ -96,6 +101,13 @@ final class ScramExchange implements SaslExchange {
                         base64.decode(stored.storedKey()),
                         base64.decode(stored.serverKey()),
                         stored.iterations()));
+    }
+
+    private LoginStep beginWithUserOfListener(ScramFirstMessage first) {
+        var text = passwords.getOrDefault(userName, "");
+        if (text.isEmpty()) return refuseUser("there is no such user with a password for " + mechanism);
+        int iterations = SaslMechanisms.scram(mechanism).minIterations();
+        return new LoginStep.Compute(() -> challenge(first, formatter.generateCredential(text, iterations)));
     }
 
     private LoginStep beginWithToken(ScramFirstMessage first) {

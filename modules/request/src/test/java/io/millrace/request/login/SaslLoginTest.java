@@ -127,6 +127,25 @@ class SaslLoginTest {
     }
 
     @Test
+    void aUserOfTheListenerMayUseScramIfThatIsEnabled() throws SaslException {
+        var eve = new TestUser("eve", "word", "SCRAM-SHA-512");
+        passwords = Map.of("eve", "word", "ada", "word");
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(eve, 0));
+        Supplier<SaslLogin.Settings> enabled = () -> new SaslLogin.Settings(
+                Map.of(eve.mechanism(), Duration.ZERO), passwords, TokenVerifier.NONE, null, true);
+        for (var wrong :
+                List.of(new TestUser("eve", "guess", eve.mechanism()), new TestUser("ada", "word", eve.mechanism()))) {
+            login = newLogin(enabled);
+            assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(wrong, 0));
+        }
+        login = newLogin(enabled);
+        assertEquals(Errors.NONE, logIn(eve, 0));
+        assertEquals("", login.refusal(0));
+        passwords = Map.of();
+        assertEquals("user 'eve' was removed from the settings of the listener", login.refusal(0));
+    }
+
+    @Test
     void aDeletedUserIsRefused() throws SaslException {
         logIn(ADA, 0);
         apply(new ScramUnset(new ScramUser("bob", BOB.mechanism())));

@@ -10,6 +10,7 @@ import io.millrace.request.ManualClock;
 import io.millrace.request.ShardFixture;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import javax.security.sasl.SaslException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,8 @@ class ScramNamesTest {
 
     private static ScramExchange exchange(TestUser user) {
         var image = ClusterImage.EMPTY.after(List.of(user.record()), 1);
-        return new ScramExchange(MECHANISM, image::accessControl, ShardFixture.TOKEN_SECRETS, new ManualClock());
+        return new ScramExchange(
+                MECHANISM, Map.of(), image::accessControl, ShardFixture.TOKEN_SECRETS, new ManualClock());
     }
 
     @ParameterizedTest
