@@ -37,7 +37,7 @@ class ApplyScenario {
 
     @BeforeEach
     void writeFiles() throws IOException {
-        owned = Files.readString(Path.of("../../docs/operate/apply.md"))
+        owned = Files.readString(Path.of("../../docs/reference/changes.md"))
                 .split("```yaml\n", 2)[1]
                 .split("```", 2)[0];
         manual = owned.replace("owner: shop\n", "");

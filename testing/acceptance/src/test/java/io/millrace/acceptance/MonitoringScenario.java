@@ -233,7 +233,7 @@ class MonitoringScenario {
                     .all());
         }
         var docs = Path.of("..", "..", "docs");
-        var jmxTable = Files.readString(docs.resolve("operate/monitoring.md"))
+        var jmxTable = Files.readString(docs.resolve("reference/metrics.md"))
                 .split("## From Kafka's JMX metrics", -1)[1]
                 .split("\n## ", -1)[0];
         var named = Pattern.compile("\\b(millrace|jvm|process)_[a-z_]+")

@@ -173,7 +173,8 @@ class QueuesPageScenario {
         environment.put("MILLRACE_BOOTSTRAP", broker.bootstrap());
         environment.put("NODE_URL", broker.httpUri("").toString());
         if (command.contains(WORKER)) environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        environment.put("PATH", Path.of(JavaHome.java()).getParent() + ":" + System.getenv("PATH"));
+        environment.put(
+                "PATH", HOME.resolve("bin") + ":" + Path.of(JavaHome.java()).getParent() + ":" + System.getenv("PATH"));
         return ChildProcess.start(command, HOME, List.of("sh", "-c", command), environment);
     }
 }

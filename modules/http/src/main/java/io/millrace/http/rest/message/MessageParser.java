@@ -46,7 +46,7 @@ final class MessageParser {
     private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(UTF_8);
 
     private static final String EXAMPLE =
-            "for example {\"key\": \"order-1\", \"value\": {\"total\": 9.90}}; docs/develop/http.md has all fields";
+            "for example {\"key\": \"order-1\", \"value\": {\"total\": 9.90}}; /api/v1/openapi.json has all fields";
 
     /// For a body that is something else, such as a file.
     private static final String NO_MESSAGE =
