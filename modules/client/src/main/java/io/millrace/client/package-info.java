@@ -22,6 +22,21 @@
 /// - `activity`, `why`: who the clients are, and why a group is behind or a topic not writable
 /// - `deadletter`: listing, redriving and purging dead letters
 /// - `provider`: config providers for files, which nodes and the command line share
+///
+/// ## Administration
+///
+/// 1. A command or a route parses its input, and calls an operation in `client`. Operations are in the packages of
+///    their subjects, such as `client.topic`, `client.security` (users, ACLs, quotas) and `client.config`
+///    (settings).
+/// 2. The operation reads the state through a `RequestSender`, and computes a `Plan`: a list of `Step`s, as a
+///    value.
+/// 3. The plan checks the permissions (`PermissionCheck`) and preconditions of all steps. `CostSurvey` counts what
+///    their `Effect`s take away (docs/decisions/0093). A dry run prints both and ends here.
+/// 4. The steps run in an order that is safe to interrupt. Repeating the operation plans the remaining steps
+///    (docs/decisions/0075).
+///
+/// `cli.apply` turns each `Section` of a YAML file into such plans, and `Changes` runs them in a row
+/// (docs/decisions/0076).
 @NullMarked
 package io.millrace.client;
 

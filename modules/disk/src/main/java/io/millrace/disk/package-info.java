@@ -20,6 +20,19 @@
 /// - Threads and time: [FileIoExecutor], [FileIoThreads], [DiskPace], [UptimeClock].
 ///
 /// Read [Disk] first, then [LocalDisk]; [LogDirHealth] and [DiskSpace] say what a failure means.
+///
+/// ## Threads
+///
+/// - **Commit thread**, one per log directory: the commits that no loop starts. Background I/O runs in chunks and
+///   gives way to all commits (`CommitPriority`).
+/// - **Sync thread**, one per log directory: write-back of segments, syncs that nothing waits for, and files
+///   derived from records, in short steps at one pace (docs/decisions/0019).
+/// - **File threads**: a small pool for cold reads, opening and recovering logs. Three to eight more create logs:
+///   with more, commits would wait for the disk. On shutdown up to 32 close the logs.
+/// - **Deletion thread**, one per file system: frees the space of large deleted files in steps
+///   (`GradualDeletion`). One more closes the files of downloads.
+///
+/// Threads in file I/O are never interrupted, because an interrupt closes the `FileChannel` for all its users.
 @NullMarked
 package io.millrace.disk;
 

@@ -12,6 +12,15 @@
 /// - **Thread** one virtual thread per request, so code here may block; metrics may be used on any thread.
 ///
 /// Read [MonitoringServer] first.
+///
+/// ## Threads
+///
+/// - **Virtual threads** handle HTTP requests, and resolve the names of other nodes. For the REST API, one per
+///   member of a consumer group sends its heartbeats, and one per node that leads partitions fetches from it to
+///   wake the requests that wait for new records. A member of a share group has one for its heartbeats, and one
+///   per leader while its workers wait.
+/// - **Schema threads**, up to 64, parse and compare schemas for the registry, which can take seconds
+///   (`ComputeThreads`).
 @NullMarked
 package io.millrace.http;
 

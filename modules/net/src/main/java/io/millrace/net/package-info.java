@@ -31,6 +31,17 @@
 ///
 /// Read [EventLoop] first, then `SocketConnection`, `FrameReceiver` and `ResponseQueue`. How memory is limited is
 /// described at the top of `FrameReceiver` (requests) and `ResponseQueue` (responses).
+///
+/// ## Threads
+///
+/// - **Event loops**, one per core, run connections, partitions, coordinators and timers. A partition belongs to
+///   one loop, by a hash. A loop never blocks. Work for a partition of another loop takes one message there and
+///   one back (`Shards`). Under light load, up to eight loops take turns on one thread, so that such a message
+///   wakes nobody (`ThreadSharing`, docs/decisions/0056).
+/// - **Control loop**, one more event loop, for the metadata quorum, heartbeats and accepting connections. It has
+///   no partitions, so it continues when a write to a disk that does not respond blocks the other loops.
+/// - **TLS handshake threads**, half as many as cores and one for connections between nodes, run the key
+///   operations of new connections. The loops encrypt and decrypt.
 @NullMarked
 package io.millrace.net;
 

@@ -15,6 +15,19 @@
 /// `container` (the variables of the image).
 ///
 /// Read [NodeStartup] first, then [StartCommand]. [AotTraining] trains the JVM's ahead-of-time cache.
+///
+/// ## Rolling out
+///
+/// 1. Before Kubernetes stops a pod, its hook waits until no partition and no quorum needs the node (`SafeStop`,
+///    `StopCheck`).
+/// 2. The next pod is ready when its replicas are in sync again (`StartupProgress`, docs/decisions/0085).
+///
+/// ## Recovery of the quorum
+///
+/// If most voters are lost permanently, `millrace cluster recover` makes a new Raft group from the newest metadata
+/// of the running nodes (`node.recovery`). Nodes of different `Generation`s refuse each other, and the older one
+/// joins the newer (docs/decisions/0045). Tiered topics get leaders only after the newest backup is read
+/// (`BackupAdoption`), and `GenerationFence` keeps the old quorum from changing the object store.
 @NullMarked
 package io.millrace.node;
 

@@ -29,6 +29,36 @@
 /// - Network: [QuorumRequestHandler], [QuorumMessages], [PeerChannels], [PeerAddresses], [PeerAddressFile]
 ///
 /// Read [Quorum] first, then [MetadataLog].
+///
+/// ## Failover
+///
+/// 1. The controller's connections to a failed node break. `ProcessProbe` reconnects; if the connection is
+///    refused, the process is dead, and the node is fenced at once. A node that does not respond is fenced after a
+///    session of 2.5 s; a leader that is cut off from the quorum stops acknowledging after half of that. A node
+///    that cannot write to its disk says so in its heartbeats (`LogDirStatus`): after a failed write it is fenced,
+///    and if the disk is full or does not respond (`StallDetector`), it leads only what no other node can lead.
+/// 2. The controller elects a new leader for each partition from the ISR or the eligible replicas
+///    (`LeaderAndIsrRules`).
+/// 3. The voters commit the records, each node applies them to its image, and the event loops take over their new
+///    roles in a new leader epoch.
+/// 4. Clients that ask the old leader get the new leader in the response (KIP-951).
+///
+/// ## Demoting a sick node
+///
+/// 1. Four times a second, `HealthMonitor` probes other nodes. Probe and response carry a `HealthReport`: whom the
+///    sender reaches, and how long its commits wait for its disks (`StallDetector`) and for each follower
+///    (`ShardHealth`).
+/// 2. `Complaints` compares the reports, and `Outliers` finds the minority that explains all complaints.
+///    `DemotionPlanner` adds confirmation and probation (docs/decisions/0089).
+/// 3. The controller records a `Demotion`, and elects leaders as in a failover. A sick controller hands over
+///    first.
+/// 4. A node without the quorum learns from the same reports whether others may go on. If so, it refuses its
+///    clients.
+///
+/// ## Large clusters
+///
+/// - **Image workers** take what grows with the cluster off the quorum loop, above 2,000 partitions or 20 nodes:
+///   decisions, fetched records, whole images and reports (`ImageWorker`, docs/decisions/0080).
 @NullMarked
 package io.millrace.quorum;
 

@@ -15,6 +15,13 @@
 /// Packages, from the bottom up: `schema` (what all types have in common), `avro`, `protobuf`,
 /// `jsonschema`, `state` (the state machine), `rest`. The libraries for a type of schema are loaded with its first
 /// schema.
+///
+/// ## Schemas
+///
+/// 1. `SchemaApi` has a virtual thread for each HTTP request. `SchemaStore` reads the topic `_schemas` to its end.
+///    On another thread, a copy of `SchemaRegistry` decides the response, and which records to append.
+/// 2. The leader of the partition appends them if nothing has come after what this node has read. Otherwise it
+///    reads on and decides again, so any node can write (docs/decisions/0033).
 @NullMarked
 package io.millrace.registry;
 

@@ -27,6 +27,24 @@
 ///   [RecordDeletions], [ConsumedRecords]
 /// - Copying compacted logs: [PurgeCheck], [PurgeHolds]
 /// - Background work: [CompactionScheduler], [ScrubScheduler]
+///
+/// ## Going dormant and waking
+///
+/// `ReplicaState` has the states of a replica and all their transitions; `PartitionLifecycle` does the file work.
+///
+/// 1. A new partition starts as a `DormantReplica` without files. After a restart, so does a log whose files still
+///    match its `LogSummary` (`DormantLogs`). Both kinds of `Replica` answer offsets, sizes and fetches at the
+///    end.
+/// 2. `Shard.find` opens the log for any other request, and `LeaderNotices` tells the followers to fetch.
+/// 3. When the leader is idle, and everything is committed and flushed, `Dormancy` closes its log. Followers with
+///    the same log do so after its next notice. The same notice lets a follower return to the ISR.
+/// 4. `WakeSchedule` keeps the deadlines of retention, compaction and tiering (docs/decisions/0079).
+///
+/// ## Purged tombstones
+///
+/// Each replica compacts on its own, and records up to where it has removed expired tombstones and markers
+/// (`PurgePoint`). A follower whose log ends before the leader's purge point starts anew (`PurgeCheck`,
+/// docs/decisions/0039).
 @NullMarked
 package io.millrace.replica;
 

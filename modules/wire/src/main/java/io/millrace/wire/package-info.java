@@ -14,7 +14,7 @@
 /// of this program, for nodes and the command line. [PrivateTag] lists what Millrace adds to Kafka's messages.
 ///
 /// Read [Request] first, then [ResponseWriter]. The generated classes are internal to kafka-clients. Its version
-/// is therefore pinned, and ARCHITECTURE.md lists the modules that may use them.
+/// is therefore pinned, and `ModuleRules` lists the modules that may use them.
 @NullMarked
 package io.millrace.wire;
 

@@ -32,8 +32,8 @@ final class KafkaVariables {
     private static final Set<String> BITNAMI_NAMES =
             Set.of("client.users", "client.passwords", "certificate.password", "tls.type", "tls.client.auth", "opts");
 
-    /// An empty value turns delegation tokens off. Other empty variables are skipped: Compose passes a variable that
-    /// is not defined as an empty one, and an empty authorizer would open the cluster.
+    /// An empty value turns delegation tokens off. Other empty variables are skipped: Compose passes a variable
+    /// that is not defined as an empty one, and an empty authorizer would open the cluster.
     private static final Pattern RESTRICTS_IF_EMPTY = Pattern.compile("delegation\\.token\\.(secret|master)\\.key");
 
     /// What Kubernetes defines for each service whose name begins with `kafka`, as `NAME=VALUE`.

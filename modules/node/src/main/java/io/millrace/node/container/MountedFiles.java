@@ -66,7 +66,8 @@ final class MountedFiles {
                         + " is not read, so nothing in it restricts clients; see docs/reference/deployment.md#files"));
     }
 
-    /// Leaves out the data of nodes, and the hidden directories in which Kubernetes keeps the versions of a volume.
+    /// Leaves out the data of nodes, and the hidden directories in which Kubernetes keeps the versions of a
+    /// volume.
     private static Stream<File> files(File top, int depth) {
         if (top.isFile()) return Stream.of(top);
         if (depth == 0 || top.getName().startsWith(".") || new File(top, "meta.properties").exists())
