@@ -10,7 +10,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Copies the topic `orders` to `at-least-once`, and commits its offsets after the work. No order is lost.
+/// Copies the topic `new-orders` to `at-least-once`, and commits its offsets after the work. No order is lost.
 /// Orders that were copied but not yet committed before a crash are copied again.
 public class AtLeastOnce {
 
@@ -35,7 +35,7 @@ public class AtLeastOnce {
         }
         try (var consumer = new KafkaConsumer<>(consumerSettings, new StringDeserializer(), new StringDeserializer());
                 var producer = new KafkaProducer<>(producerSettings, new StringSerializer(), new StringSerializer())) {
-            consumer.subscribe(List.of("orders"));
+            consumer.subscribe(List.of("new-orders"));
             int copied = 0;
             while (true) {
                 var orders = consumer.poll(Duration.ofSeconds(1));

@@ -10,8 +10,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Copies the topic `orders` to `at-most-once`, and commits its offsets before the work. No order is copied twice.
-/// Orders that were committed but not yet copied before a crash are lost.
+/// Copies the topic `new-orders` to `at-most-once`, and commits its offsets before the work. No order is copied
+/// twice. Orders that were committed but not yet copied before a crash are lost.
 public class AtMostOnce {
 
     public static void main(String[] args) throws Exception {
@@ -35,7 +35,7 @@ public class AtMostOnce {
         }
         try (var consumer = new KafkaConsumer<>(consumerSettings, new StringDeserializer(), new StringDeserializer());
                 var producer = new KafkaProducer<>(producerSettings, new StringSerializer(), new StringSerializer())) {
-            consumer.subscribe(List.of("orders"));
+            consumer.subscribe(List.of("new-orders"));
             int copied = 0;
             while (true) {
                 var orders = consumer.poll(Duration.ofSeconds(1));

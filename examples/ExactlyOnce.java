@@ -10,8 +10,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Copies the topic `orders` to `exactly-once`, and commits the copies and its offsets in one transaction. After
-/// a crash the open transaction is aborted, and its orders are copied again.
+/// Copies the topic `new-orders` to `exactly-once`, and commits the copies and its offsets in one transaction.
+/// After a crash the open transaction is aborted, and its orders are copied again.
 public class ExactlyOnce {
 
     public static void main(String[] args) throws Exception {
@@ -37,7 +37,7 @@ public class ExactlyOnce {
         try (var consumer = new KafkaConsumer<>(consumerSettings, new StringDeserializer(), new StringDeserializer());
                 var producer = new KafkaProducer<>(producerSettings, new StringSerializer(), new StringSerializer())) {
             producer.initTransactions(); // aborts the transaction of a previous run
-            consumer.subscribe(List.of("orders"));
+            consumer.subscribe(List.of("new-orders"));
             int copied = 0;
             while (true) {
                 var orders = consumer.poll(Duration.ofSeconds(1));

@@ -12,8 +12,7 @@ import java.util.stream.Collectors;
 /// The module structure as data: the layer of each module, and what only some modules may refer to.
 ///
 /// A module may depend on modules in lower layers, not on others in its own layer or above. [#SAME_LAYER] and
-/// [#FORBIDDEN] list the exceptions in either direction. ARCHITECTURE.md draws the same structure, with the
-/// reasons.
+/// [#FORBIDDEN] list the exceptions in either direction. ARCHITECTURE.md draws the same structure.
 final class ModuleRules {
 
     private static final String PRODUCT = "io/millrace/";

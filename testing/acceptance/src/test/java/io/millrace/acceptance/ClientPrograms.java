@@ -73,7 +73,7 @@ final class ClientPrograms {
     }
 
     /// npm installs the versions of the lock file in a directory below `target`.
-    private static synchronized Path installNodePackages(String source) {
+    static synchronized Path installNodePackages(String source) {
         var directory = TARGET.resolve(source);
         if (!INSTALLED.contains(directory)) {
             install("mkdir", "-p", directory.toString());
@@ -92,14 +92,23 @@ final class ClientPrograms {
         return directory;
     }
 
-    /// Debian's packages of Go libraries are a GOPATH.
     static ChildProcess go(String program, List<String> arguments) {
-        var binary = TARGET.resolve(program).toString();
-        var environment = List.of("env", "GO111MODULE=off", "GOPATH=/usr/share/gocode");
-        var build = new ArrayList<>(environment);
-        build.addAll(List.of(Programs.find("go", "golang-go"), "build", "-o", binary, "go/" + program + ".go"));
-        install(build.toArray(String[]::new));
-        return start(Map.of(), List.of(binary), arguments);
+        return start(Map.of(), List.of(buildGo(SOURCES.resolve("go/" + program + ".go"))), arguments);
+    }
+
+    /// Returns the path of the binary. Debian's packages of Go libraries are a GOPATH.
+    static String buildGo(Path source) {
+        var binary = TARGET.resolve(source.getFileName() + ".bin").toString();
+        install(
+                "env",
+                "GO111MODULE=off",
+                "GOPATH=/usr/share/gocode",
+                Programs.find("go", "golang-go"),
+                "build",
+                "-o",
+                binary,
+                source.toString());
+        return binary;
     }
 
     private static ChildProcess start(Map<String, String> environment, List<String> program, List<String> arguments) {

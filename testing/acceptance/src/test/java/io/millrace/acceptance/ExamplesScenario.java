@@ -25,8 +25,9 @@ class ExamplesScenario {
     @Test
     void eachExampleHasItsDeliveryGuarantee() {
         try (var broker = BrokerProcess.start(Map.of())) {
-            Millrace.run(broker.bootstrap(), "topic", "create", "orders", "--partitions", "1");
-            Millrace.run(broker.bootstrap(), "produce", "orders", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
+            Millrace.run(broker.bootstrap(), "topic", "create", "new-orders", "--partitions", "1");
+            Millrace.run(
+                    broker.bootstrap(), "produce", "new-orders", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
             try (var atMostOnce = start(broker, "AtMostOnce", "--die-after", "5");
                     var atLeastOnce = start(broker, "AtLeastOnce", "--die-after", "5");
                     var exactlyOnce = start(broker, "ExactlyOnce", "--die-after", "5")) {
@@ -35,7 +36,7 @@ class ExamplesScenario {
                     assertEquals(List.of("1", "2", "3", "4", "5"), example.lines("copied"));
                 }
             }
-            Millrace.run(broker.bootstrap(), "produce", "orders", "11");
+            Millrace.run(broker.bootstrap(), "produce", "new-orders", "11");
             try (var atMostOnce = start(broker, "AtMostOnce");
                     var atLeastOnce = start(broker, "AtLeastOnce");
                     var exactlyOnce = start(broker, "ExactlyOnce")) {

@@ -118,7 +118,7 @@ class OnlyVoterSnapshotScenario {
     }
 
     private void assertSetAside(Path below, String partition, String value) {
-        var kept = Await.value("a directory that is set aside", Await.DEFAULT_TIMEOUT, () -> {
+        var kept = Await.value("a directory of " + partition + " that is set aside", Await.DEFAULT_TIMEOUT, () -> {
             try (var find = ChildProcess.start(
                     "find",
                     below,
