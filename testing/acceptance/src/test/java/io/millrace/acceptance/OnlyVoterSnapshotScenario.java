@@ -33,7 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Weight(3)
 class OnlyVoterSnapshotScenario {
 
-    private final Cluster cluster = Cluster.start(1);
+    /// The balancer would undo the moves of the tests.
+    private final Cluster cluster = Cluster.start(1, new Millrace(), Map.of("cluster.balance", "false"));
+
     private final List<Integer> running = new ArrayList<>(List.of(1));
 
     @TempDir
