@@ -31,6 +31,12 @@ final class AuditedRoutes {
             "POST /compatibility/subjects/{subject}/versions",
             "POST /compatibility/subjects/{subject}/versions/{version}");
 
+    /// The routes that the previous release lacks, so that `requests.txt` cannot have them.
+    private static final List<String> UNRELEASED = List.of(
+            "POST /api/v1/topics {\"name\":\"emptied\"}",
+            "DELETE /api/v1/topics/emptied/messages",
+            "PATCH /api/v1/quotas {\"user\":\"audited\",\"name\":\"producer_byte_rate\",\"limit\":1024}");
+
     private static final Pattern LINE = Pattern.compile("AuditLog: \\{\"time\":\"([^\"]+)\".*\"client\":\"http\"");
 
     private record Sent(String request, long startMs, long endMs) {}
@@ -40,6 +46,15 @@ final class AuditedRoutes {
     /// The node writes its log in the background, so lines are matched with requests by their times.
     void onReply(ScriptedRequest request, long startMs) {
         sent.add(new Sent(request.text(), startMs, System.currentTimeMillis()));
+    }
+
+    void sendUnreleased(ScriptedUser user) {
+        for (var text : UNRELEASED) {
+            var request = new ScriptedRequest(text, "unreleased", "status 20", List.of());
+            long startMs = System.currentTimeMillis();
+            user.send(request);
+            onReply(request, startMs);
+        }
     }
 
     /// The routes of this build that lack a line.

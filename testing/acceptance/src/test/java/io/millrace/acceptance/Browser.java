@@ -121,13 +121,23 @@ final class Browser implements AutoCloseable {
     }
 
     void click(String selector) {
+        awaitPreview();
         send("POST", "element/" + element(selector) + "/click", Map.of());
     }
 
     /// Clicks the button or link with this text.
     void clickText(String text) {
+        awaitPreview();
         var xpath = "//*[self::button or self::a][normalize-space()='%s']".formatted(text);
         send("POST", "element/" + element("xpath", xpath) + "/click", Map.of());
+    }
+
+    /// The buttons of a dialog move when its preview arrives.
+    private void awaitPreview() {
+        Await.until(
+                "a preview",
+                TIMEOUT,
+                () -> elements("css selector", "[aria-busy=true]").isEmpty());
     }
 
     /// Types into a field, after what it has.

@@ -15,12 +15,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,6 +140,11 @@ class ConsoleScenario {
     @Test
     void aMessageKeepsItsPartitionAndTheTopicGrowsInOrder(BrokerProcess broker) {
         new TopicPageSteps(browser, broker).aMessageKeepsItsPartitionAndTheTopicGrowsInOrder();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> changesShowTheirPlans(BrokerProcess broker) {
+        return new PlanDialogSteps(browser, broker).all();
     }
 
     @Test
@@ -297,43 +305,6 @@ class ConsoleScenario {
     }
 
     @Test
-    void offsetsOfAGroupAreResetAfterAPreview(BrokerProcess broker) {
-        var topic = TestTopics.create(broker, "console-reset", 1);
-        var api = HttpApi.of(broker);
-        api.expect(201, "POST", "topics/" + topic + "/messages", "{\"value\": 1} {\"value\": 2} {\"value\": 3}");
-        var offsets = "consumer-groups/" + topic + "/offsets";
-        api.expect(200, "POST", offsets, """
-            {"topic": "%s", "partitions": [{"partition": 0, "offset": 3}]}\
-            """.formatted(topic));
-        open(broker, "#/groups/" + topic);
-        browser.clickText("Reset offsets");
-        browser.awaitText(".preview", "3 messages would be read again");
-        assertEquals("3", api.get(offsets).at("/offsets/0/offset").asText());
-        browser.clickText("Reset");
-        browser.awaitText("#notes", "Reset 1 offset");
-        assertEquals("0", api.get(offsets).at("/offsets/0/offset").asText());
-    }
-
-    @Test
-    void aResetCountsFromTheCommittedOffsetOrFromTheEnd(BrokerProcess broker) {
-        var topic = TestTopics.create(broker, "console-distance", 1);
-        var api = HttpApi.of(broker);
-        api.expect(201, "POST", "topics/" + topic + "/messages", "{\"value\": 1} ".repeat(300));
-        api.expect(200, "POST", "consumer-groups/" + topic + "/offsets", """
-            {"topic": "%s", "partitions": [{"partition": 0, "offset": 150}]}\
-            """.formatted(topic));
-        open(broker, "#/groups/" + topic);
-        browser.clickText("Reset offsets");
-        var choose = "const to = document.querySelector('select[name=to]'); to.value = arguments[0];"
-                + " to.dispatchEvent(new Event('input', {bubbles: true}))";
-        browser.run(choose, "shift");
-        browser.awaitText(".preview", "100 messages would be read again");
-        browser.run(choose, "last");
-        browser.awaitText(".preview", "50 unread records in " + topic + " will be skipped");
-        browser.clickText("Cancel");
-    }
-
-    @Test
     void theBannerEndsTheDrainOfANode() {
         try (var broker = BrokerProcess.start(Map.of())) {
             var api = HttpApi.of(broker);
@@ -347,6 +318,7 @@ class ConsoleScenario {
                             "--broker",
                             "" + node)
                     .exits(0);
+            new PlanDialogSteps(browser, broker).theOverviewCountsTheListedTopics();
             open(broker, "");
             browser.awaitText(".tiles", "1 of 1 node");
             browser.awaitText("#banner", "is drained");
@@ -403,6 +375,7 @@ class ConsoleScenario {
             browser.awaitText("dialog", "User:ada may then read topic orders.");
             browser.clickText("Grant it");
             browser.awaitText(".message .key", "first");
+            new PlanDialogSteps(browser, broker).plansNameThePermissionsThatAdaLacks();
         }
     }
 

@@ -61,6 +61,8 @@ class ReleasedInterfaceScenario {
                 audited.onReply(request, startMs);
                 compare(promised, request.subject(), reply.facts(), reply.text());
             }
+            audited.sendUnreleased(user);
+            Await.until("the last audit line", () -> user.logs().stream().anyMatch(line -> line.contains("audited")));
             assertEquals(List.of(), audited.missing(offered, user.logs()), "routes without an audit line");
         } catch (AssertionError e) {
             throw new AssertionError(String.join("", differences) + "the script ended at " + e.getMessage(), e);

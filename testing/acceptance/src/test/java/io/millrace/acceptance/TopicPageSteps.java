@@ -85,7 +85,7 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.clickText(topic + ".billing");
         browser.awaitText(".summary", "2 messages behind");
         browser.clickText("Delete the group");
-        browser.awaitText(".costs", "2 unread records");
+        browser.awaitText(".preview", "2 unread records");
         browser.clickText("Delete");
         browser.awaitText("#notes", "Deleted");
         api.expect(404, "DELETE", "consumer-groups/" + topic + ".billing", "");
@@ -174,6 +174,18 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.clickText("Schemas");
         browser.clickText(":.prod:referenced-value");
         browser.awaitText(".users", ":.prod:referrer");
+        browser.clickText("Delete the schema");
+        browser.clickText("Delete");
+        browser.awaitText("dialog .error", "refers to the subject");
+
+        for (var version : List.of("2", "")) {
+            open("#/schemas/" + topic + "-value");
+            browser.clickText("Delete the schema");
+            browser.click("dialog option[value='%s']".formatted(version));
+            browser.clickText("Delete");
+            browser.awaitText("td", ":.prod:referrer");
+            assertEquals(!version.isEmpty(), browser.text("main").contains(topic));
+        }
     }
 
     void aMessageIsWrittenWithItsSchemaAndSaved() {

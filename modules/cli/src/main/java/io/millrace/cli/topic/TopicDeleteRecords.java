@@ -80,6 +80,7 @@ final class TopicDeleteRecords extends AdminCommand {
         var offsets = new TreeMap<Integer, Long>();
         to.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
         var plan = Plan.of(new DeleteRecords(name, offsets));
+        if (dryRun.isSet()) DeleteRecords.requireDeletable(kafka(), name);
         if (!dryRun.check(this, plan)) return ExitCode.OK;
         if (!to.equals(from)) confirmation.require(context(), "Delete these records of %s?".formatted(name));
         try {

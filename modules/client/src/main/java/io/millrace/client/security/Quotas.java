@@ -5,9 +5,13 @@ import static org.apache.kafka.common.requests.DescribeClientQuotasRequest.MATCH
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Step;
+import io.millrace.model.access.MissingRight;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -26,7 +30,9 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.Resource;
 import org.jspecify.annotations.Nullable;
 
 /// The quotas of users, client ids, IP addresses and topics.
@@ -113,8 +119,15 @@ public record Quotas(Map<Entity, SortedMap<String, Double>> limits) {
             var request = new AlterClientQuotasRequestData()
                     .setEntries(List.of(entry))
                     .setValidateOnly(validateOnly);
-            for (var result : kafka.send(Call.of(request)).entries())
+            for (var result : kafka.send(Call.of(request)).entries()) {
+                var code = Errors.forCode(result.errorCode());
+                if (code == Errors.CLUSTER_AUTHORIZATION_FAILED) {
+                    var right = new MissingRight(
+                            kafka.user(), Operation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+                    throw new ClientException(new Failure.Refused(code, right.message()));
+                }
                 ClientException.check(result.errorCode(), result.errorMessage(), entity.toString());
+            }
         }
     }
 

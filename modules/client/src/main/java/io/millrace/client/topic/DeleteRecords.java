@@ -2,25 +2,63 @@ package io.millrace.client.topic;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
+import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Deletes the oldest records of a topic.
 ///
 /// @param before the first offset that each partition keeps
 public record DeleteRecords(String topic, Map<Integer, Long> before) implements Step {
+
+    /// Deletes the records that a topic has now.
+    public static DeleteRecords all(RequestSender kafka, MetadataResponseTopic topic)
+            throws IOException, InterruptedException {
+        var partitions = topic.partitions().stream()
+                .map(each -> new TopicPartition(topic.name(), each.partitionIndex()))
+                .toList();
+        var ends = new TreeMap<Integer, Long>();
+        new PartitionOffsets(kafka)
+                .find(partitions, OffsetLookup.LATEST)
+                .forEach((each, end) -> ends.put(each.partition(), end));
+        return new DeleteRecords(topic.name(), ends);
+    }
+
+    /// Refuses what the leaders would refuse, as far as the user may see the settings: DeleteRecords has no dry run.
+    public static void requireDeletable(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        if (TopicMetadata.require(kafka, topic).isInternal())
+            throw conflict("not possible for internal topic " + topic, "the cluster deletes its records itself");
+        var settings = Setting.ofTopic(kafka, topic).orElse(List.of());
+        var view = ViewDefinition.in(settings);
+        if (view.isPresent())
+            throw conflict(
+                    topic + " is a view: its records are in " + view.get().source(), "delete them there");
+        if (Setting.valueIn(settings, TopicSettings.CLEANUP_POLICY).equals("compact"))
+            throw conflict(
+                    "the records of %s cannot be deleted: its cleanup.policy is compact, without delete"
+                            .formatted(topic),
+                    "write a record without a value for each key, or add delete to the policy, which turns retention on");
+    }
+
+    private static ClientException conflict(String detail, String advice) {
+        return new ClientException(new Failure.Conflict(detail, advice));
+    }
 
     @Override
     public String description() {
@@ -69,6 +107,9 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
     }
 
     private void check(short code, int partition) throws ClientException {
-        ClientException.check(code, null, "partition %d of %s".formatted(partition, topic));
+        var reason = code == Errors.POLICY_VIOLATION.code()
+                ? "the topic is read-only, or its cleanup.policy is compact"
+                : null;
+        ClientException.check(code, reason, "partition %d of %s".formatted(partition, topic));
     }
 }

@@ -17,7 +17,7 @@ import io.millrace.http.rest.cluster.ClusterRoutes;
 import io.millrace.http.rest.cluster.MovesRoute;
 import io.millrace.http.rest.cluster.PartitionRecoveryRoute;
 import io.millrace.http.rest.cluster.QuorumRoute;
-import io.millrace.http.rest.cluster.QuotasRoute;
+import io.millrace.http.rest.cluster.QuotaRoutes;
 import io.millrace.http.rest.cluster.StorageRoutes;
 import io.millrace.http.rest.cluster.TransactionsRoute;
 import io.millrace.http.rest.deadletter.DeadLetterRoutes;
@@ -117,6 +117,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "topics/{topic}/messages", ProduceRoute.PARAMETERS, produce);
         var readRoute = needingLeaders(new ReadRoute(newRecords, members, decoder));
         routes.add("GET", "topics/{topic}/messages", ReadRoute.PARAMETERS, readRoute);
+        routes.add("DELETE", "topics/{topic}/messages", Set.of("delayed", "dry_run"), TopicChangeRoutes::empty);
         routes.add("GET", "topics/{topic}/search", SearchRoute.PARAMETERS, new SearchRoute(newRecords, decoder));
         routes.add("GET", "topics/{topic}/count", Set.of("offset"), CountRoute::handle);
         routes.add("GET", "topics/{topic}/consumers", none, TopicConsumersRoute::list);
@@ -179,7 +180,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "partitions/recover", DryRun.PARAMETERS, PartitionRecoveryRoute::handle);
         routes.add("GET", "quorum", none, QuorumRoute::describe);
         routes.add("GET", "moves", none, MovesRoute::list);
-        routes.add("GET", "quotas", none, QuotasRoute::list);
+        routes.add("GET", "quotas", none, QuotaRoutes::list);
+        routes.add("PATCH", "quotas", DryRun.PARAMETERS, QuotaRoutes::change);
         routes.add("GET", "clients", Set.of("user", "topic", "all"), ActivityRoutes::clients);
         routes.add("GET", "consumer-groups/{group}/why", none, ActivityRoutes::whyGroup);
         routes.add("GET", "topics/{topic}/why", none, ActivityRoutes::whyTopic);

@@ -1,8 +1,8 @@
 // The frame of the console: pages by address, the login, and the banner with what is wrong.
 
-import {h, replace, every} from './dom.js';
+import {h, replace, every, button, anchor} from './dom.js';
 import {get, login, logout, userName, whenLoginIsRequired} from './api.js';
-import {openDialog, field} from './dialog.js';
+import {openDialog, field, input} from './dialog.js';
 import {problemText} from './problem.js';
 import {showProblems} from './banner.js';
 import {finishSignOn, signOnButton, signOut} from './sso.js';
@@ -62,7 +62,7 @@ async function show() {
   document.title = [parts[1], parts[0] && parts[0][0].toUpperCase() + parts[0].slice(1), 'Millrace'].filter(Boolean).join(' · ');
   const load = PAGES[kind];
   if (!load) {
-    main.replaceChildren(h('h1', null, 'There is no such page'), h('p', null, h('a', {href: '#/'}, 'To the overview')));
+    main.replaceChildren(h('h1', null, 'There is no such page'), h('p', null, anchor('#/', 'To the overview')));
     return;
   }
   const container = h('div', {class: 'page'});
@@ -108,8 +108,8 @@ function askForLogin(reason, closable = false) {
     content: [
       reason && h('p', null, reason),
       signOnButton(),
-      field('Name', h('input', {name: 'name', autocomplete: 'username', required: true, autofocus: true})),
-      field('Password', h('input', {name: 'password', type: 'password', autocomplete: 'current-password'})),
+      field('Name', input('name', {autocomplete: 'username', required: true, autofocus: true})),
+      field('Password', input('password', {type: 'password', autocomplete: 'current-password'})),
     ],
     submit: async ({name, password}) => {
       login(name, password);
@@ -131,12 +131,12 @@ function showSession(hasLogins = false) {
   const name = userName();
   const session = document.getElementById('session');
   if (!name) {
-    replace(session, hasLogins && h('button', {click: () => askForLogin('', true)}, 'Log in'));
+    replace(session, hasLogins && button('Log in', () => askForLogin('', true)));
     return;
   }
   replace(session, [
     h('span', null, name),
-    h('button', {click: leave}, 'Log out'),
+    button('Log out', leave),
   ]);
 }
 

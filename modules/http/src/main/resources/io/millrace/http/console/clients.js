@@ -1,8 +1,8 @@
 // Who is connected, and what each client does.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, anchor} from './dom.js';
 import {get} from './api.js';
-import {Table} from './table.js';
+import {Table, searchField} from './table.js';
 import {bytes, count, duration, plural, rate} from './format.js';
 import {link} from './topics.js';
 
@@ -10,7 +10,7 @@ const SHOWN_ERRORS = 2;
 const RECENT_MS = 60_000;
 
 export async function show(container, {signal, fail}) {
-  const search = h('input', {type: 'search', placeholder: 'Filter by client, user or topic', 'aria-label': 'Filter clients'});
+  const search = searchField('Filter by client, user or topic');
   const gone = h('input', {type: 'checkbox'});
   const missing = h('div', {class: 'summary'});
   let clients = [];
@@ -21,14 +21,14 @@ export async function show(container, {signal, fail}) {
     key: client => JSON.stringify(identity(client)),
     empty: 'No such client is connected.',
     columns: [
-      {name: 'Client', sort: client => client.client_id, cell: client => [client.client_id || '–',
+      {name: 'Client', field: 'client_id', cell: client => [client.client_id || '–',
         h('small', null, `${client.address} · ${client.connections ? plural(client.connections, 'connection') : 'disconnected'}`)]},
-      {name: 'User', sort: client => client.user},
+      {name: 'User', field: 'user'},
       {name: 'Software', wide: true, sort: client => `${client.software} ${client.version}`,
         cell: client => [client.software ?? '–', h('small', null, client.version)]},
       {name: 'Uses', cell: client => [links('writes', client.writes, link), links('reads', client.reads, link),
         links('in group', client.groups, group => `#/groups/${encodeURIComponent(group)}`)]},
-      {name: 'Requests/s', number: true, wide: true, sort: client => client.requests_per_second, format: rate},
+      {name: 'Requests/s', number: true, wide: true, field: 'requests_per_second', format: rate},
       bytesColumn('In', 'produced_bytes_per_second'),
       bytesColumn('Out', 'fetched_bytes_per_second'),
       {name: 'Errors and throttling', sort: client => client.errors.length + (client.throttling ? 1 : 0), cell: troubles},
@@ -53,7 +53,7 @@ const identity = client => [client.client_id, client.user, client.address, clien
 const when = ageMs => ageMs < 1000 ? 'now' : `${duration(ageMs / 1000)} ago`;
 
 function links(verb, names, address) {
-  return names.length > 0 && h('div', null, verb, names.map((name, index) => [index ? ', ' : ' ', h('a', {href: address(name)}, name)]));
+  return names.length > 0 && h('div', null, verb, names.map((name, index) => [index ? ', ' : ' ', anchor(address(name), name)]));
 }
 
 function troubles({throttling, errors}) {

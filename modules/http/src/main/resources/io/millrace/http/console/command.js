@@ -1,6 +1,6 @@
 // Commands in texts, with a button that copies them.
 
-import {h} from './dom.js';
+import {h, button} from './dom.js';
 import {note} from './note.js';
 
 /// A text in which everything from `millrace ...` on is a command, or in which commands are in backticks.
@@ -13,7 +13,7 @@ export function command(text) {
 }
 
 export function copyButton(text, name = 'Copy') {
-  return h('button', {class: 'small', click: () => copy(text)}, name);
+  return button(name, () => copy(text), 'small');
 }
 
 async function copy(text) {

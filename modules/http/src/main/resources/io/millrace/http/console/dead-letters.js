@@ -1,14 +1,12 @@
 // The dead letters of a queue: reading them, sending them back, and deleting them.
 
-import {h, replace} from './dom.js';
+import {h, replace, button, badge} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {count, plural, time} from './format.js';
-import {field, openDialog} from './dialog.js';
-import {costList} from './costs.js';
-import {note} from './note.js';
-import {problemText} from './problem.js';
+import {field, openDialog, select, input} from './dialog.js';
 import {all, line} from './messages.js';
+import {openPlan} from './plan.js';
 
 const MAX_SHOWN = 100;
 
@@ -16,8 +14,8 @@ const MAX_SHOWN = 100;
 export function deadLettersTab(content, {name, signal, refresh}) {
   let topic = null;
   const toolbar = h('div', {class: 'toolbar', hidden: true},
-    h('button', {class: 'primary', click: () => redrive(name, refresh)}, 'Redrive'),
-    h('button', {click: () => purge(topic, refresh)}, 'Purge dead letters'));
+    button('Redrive', () => redrive(name, refresh), 'primary'),
+    button('Purge dead letters', () => purge(topic, refresh)));
   const status = h('p', {class: 'status', role: 'status'});
   const place = ({message}) => `${message.partition}:${message.offset}`;
   const table = new Table({
@@ -26,12 +24,12 @@ export function deadLettersTab(content, {name, signal, refresh}) {
     empty: 'No dead letters.',
     columns: [
       {name: 'Time', sort: letter => letter.message.timestamp, format: time},
-      {name: 'State', sort: letter => letter.state ?? '', cell: letter => h('span', {class: letter.state === 'waiting' ? 'badge warn' : 'badge'}, letter.state ?? '?')},
+      {name: 'State', sort: letter => letter.state ?? '', cell: letter => badge(letter.state ?? '?', letter.state === 'waiting' ? 'warn' : '')},
       {name: 'Reason', sort: letter => letter.reason ?? '', cell: letter => (letter.reason ?? '').slice(0, 200)},
-      {name: 'Deliveries', number: true, wide: true, sort: letter => letter.deliveries, format: count},
+      {name: 'Deliveries', number: true, wide: true, field: 'deliveries', format: count},
       {name: 'Key', wide: true, cell: ({message}) => line(message.key, message.key_encoding)},
       {name: 'Value', cell: ({message}) => line(message.value, message.encoding)},
-      {name: 'Details', cell: letter => h('button', {class: 'small', click: () => read(letter)}, 'Read')},
+      {name: 'Details', cell: letter => button('Read', () => read(letter), 'small')},
     ],
   });
   const read = letter => openDialog({
@@ -60,32 +58,18 @@ async function lettersOf(queue, signal) {
   }
 }
 
-/// A dialog that says what `request` would do with its present inputs, before it does that.
-function openWithPreview({request, describe, onDone, content, ...options}) {
-  const preview = h('div', {class: 'preview', role: 'status'});
-  let latest = 0;
-  const update = async () => {
-    const own = ++latest;
-    const shown = await request(true).then(
-      result => [costList(result.costs ?? []), h('p', null, describe(result))], problem => h('div', {class: 'error'}, problemText(problem)));
-    if (own === latest) replace(preview, shown);
-  };
-  openDialog({...options, content: [content, preview], submit: async () => onDone(await request(false))}).addEventListener('change', update);
-  update();
-}
-
 function redrive(queue, onSent) {
-  const to = h('select', {name: 'to'},
-    h('option', {value: 'group'}, 'this queue only'), h('option', {value: 'topic'}, 'the topic: all its groups get them again'));
-  const reason = h('input', {name: 'reason', placeholder: 'any', autocomplete: 'off'});
-  openWithPreview({
+  openPlan({
     title: `Redrive the dead letters of ${queue}`,
     action: 'Send',
-    content: [field('Send them to', to), field('Only if the reason contains', reason)],
-    request: isPreview => send('POST', path`queues/${queue}/redrive`, {body: {to: to.value, ...(reason.value && {reason: reason.value}), dry_run: isPreview}}),
+    content: [
+      field('Send them to', select('to', [['group', 'this queue only'], ['topic', 'the topic: all its groups get them again']])),
+      field('Only if the reason contains', input('reason', {placeholder: 'any'})),
+    ],
+    request: ({to, reason}, mode) => send('POST', path`queues/${queue}/redrive`, {body: {...mode, to, reason: reason || undefined}}),
     describe: result => `${plural(result.redriven, 'message')} would be sent. ${leftOut(result)}`,
-    onDone: async result => {
-      note(`Sent ${plural(result.redriven, 'message')}. ${leftOut(result)}`);
+    done: result => `Sent ${plural(result.redriven, 'message')}. ${leftOut(result)}`,
+    next: async result => {
       await onSent();
       if (result.failed) throw new Error(`${plural(result.failed, 'dead letter')} cannot be sent: ${result.failures[0].reason}`);
     },
@@ -101,19 +85,15 @@ function leftOut(result) {
   ].filter(Boolean).join(' ');
 }
 
-function purge(topic, onPurged) {
-  const which = h('select', {name: 'which'},
-    h('option', {value: 'redriven'}, 'those that were sent back'), h('option', {value: 'all'}, 'all, of every group that uses this topic'));
-  openWithPreview({
+function purge(topic, next) {
+  openPlan({
     title: `Purge ${topic}`,
     action: 'Purge',
     dangerous: true,
-    content: field('Delete', which),
-    request: isPreview => send('POST', path`dlq/${topic}/purge`, {body: {redriven: which.value === 'redriven', dry_run: isPreview}}),
+    content: field('Delete', select('which', [['redriven', 'those that were sent back'], ['all', 'all, of every group that uses this topic']])),
+    request: ({which}, mode) => send('POST', path`dlq/${topic}/purge`, {body: {...mode, redriven: which === 'redriven'}}),
     describe: result => `${plural(result.deleted_messages, 'dead letter')} would be deleted permanently.`,
-    onDone: async result => {
-      note(`Deleted ${plural(result.deleted_messages, 'dead letter')}${result.more ? '. There are more' : ''}`);
-      await onPurged();
-    },
+    done: result => `Deleted ${plural(result.deleted_messages, 'dead letter')}${result.more ? '. There are more' : ''}`,
+    next,
   });
 }

@@ -4,11 +4,9 @@ import {h, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {plural, time} from './format.js';
-import {openDialog} from './dialog.js';
-import {costPreview} from './costs.js';
-import {note} from './note.js';
-import {problemText} from './problem.js';
+import {errorBox} from './problem.js';
 import {line} from './messages.js';
+import {openPlan} from './plan.js';
 
 const MAX_SHOWN = 100;
 
@@ -21,7 +19,7 @@ export function delayedTab(content, {signal, refresh}) {
     key: message => message.place,
     empty: 'No delayed messages wait.',
     columns: [
-      {name: 'Due', sort: message => message.due, format: time},
+      {name: 'Due', field: 'due', format: time},
       {name: 'Topic', wide: true, cell: message => message.topic},
       {name: 'Key', cell: message => message.omitted ? '' : line(message.key, message.key_encoding)},
       {name: 'Value', cell: message => message.omitted ? h('i', null, 'too large to show') : line(message.value, message.encoding)},
@@ -34,23 +32,20 @@ export function delayedTab(content, {signal, refresh}) {
     if (signal.aborted) return;
     table.update(pages.flatMap(({topic, messages}) => messages.map((message, i) => ({...message, topic, place: `${topic}/${i}`}))));
     table.element.hidden = pages.every(page => page.problem);
-    replace(status, pages.map(page => page.problem ? h('div', {class: 'error'}, problemText(page.problem))
+    replace(status, pages.map(page => page.problem ? errorBox(page.problem)
       : page.next && h('p', null, `These are the first that are due in ${page.topic}. More wait behind them.`)));
     replace(toolbar, pages.filter(page => page.messages.length).map(({topic}) =>
       h('button', {'data-topic': topic, click: () => purge(topic, refresh)}, topics.length > 1 ? `Purge those of ${topic}` : 'Purge delayed messages')));
   };
 }
 
-function purge(topic, onPurged) {
-  openDialog({
-    title: `Purge the delayed messages of ${topic}`,
+function purge(topic, next) {
+  openPlan({
+    title: `Purge the delayed messages of ${topic}?`,
     action: 'Purge',
     dangerous: true,
-    content: costPreview(send('DELETE', path`topics/${topic}/delayed`, {query: {dry_run: true}})),
-    submit: async () => {
-      const result = await send('DELETE', path`topics/${topic}/delayed`);
-      note(`Purged ${plural(result.deleted_messages, 'delayed message')}`);
-      await onPurged();
-    },
+    request: (_, query) => send('DELETE', path`topics/${topic}/delayed`, {query}),
+    done: result => `Purged ${plural(result.deleted_messages, 'delayed message')}`,
+    next,
   });
 }

@@ -10,6 +10,21 @@ export function h(tag, attributes, ...children) {
   return element;
 }
 
+export const paragraph = (...children) => h('p', null, children);
+export const button = (text, click, kind) => h('button', {class: kind, click}, text);
+export const anchor = (href, text) => h('a', {href}, text);
+export const summaryLine = (...children) => h('p', {class: 'summary'}, children);
+
+/// `kind` is good, warn, bad or nothing.
+export const badge = (text, kind = '') => h('span', {class: `badge ${kind}`}, text);
+
+/// An entry of a `dl`, and a figure among `tiles`.
+export const term = (name, value) => [h('dt', null, name), h('dd', null, value)];
+export const tile = (name, value) => h('div', null, term(name, value));
+
+/// The heading of a page, with what is beside it.
+export const heading = (text, ...beside) => h('div', {class: 'title'}, h('h1', null, text), beside);
+
 const SVG = 'http://www.w3.org/2000/svg';
 
 export function svg(tag, attributes, ...children) {

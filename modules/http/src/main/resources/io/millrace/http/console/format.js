@@ -32,6 +32,21 @@ export function duration(seconds) {
   return `${Math.round(seconds / 86400)} days`;
 }
 
+/// A number in the largest of these units that divides it, such as `90s`.
+export function exactly(number, units) {
+  const unit = Object.keys(units).findLast(each => number && number % units[each] === 0);
+  return unit ? number / units[unit] + unit : String(number);
+}
+
+/// The reverse of `exactly`.
+export function parseUnits(text, units) {
+  const [, number, unit] = /^(\d+(?:\.\d+)?) *(\w*)$/.exec(text.trim()) ?? [];
+  if (units[unit] > 0) return Math.round(number * units[unit]);
+  throw new Error(`'${text}' is not a number with one of the units ${Object.keys(units).join(', ')}.`);
+}
+
+export const words = name => name.replaceAll('_', ' ');
+
 /// A moment in the time zone of the browser, with milliseconds.
 export function time(ms) {
   const date = new Date(ms);

@@ -1,38 +1,37 @@
 // One consumer group: what it has read, its members, a reset of its offsets, and its deletion.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, paragraph, button, heading, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {why} from './why.js';
 import {Table} from './table.js';
 import {count, duration, plural} from './format.js';
-import {field, openDialog} from './dialog.js';
-import {costList, costPreview} from './costs.js';
-import {note} from './note.js';
-import {problemText} from './problem.js';
+import {field, select, input, numberInput, deletion} from './dialog.js';
 import {link} from './topics.js';
 import {queueLink, lossBadge, stallList} from './queues.js';
 import {stateBadge, total} from './groups.js';
+import {openPlan} from './plan.js';
 
 export async function show(container, {parts, signal, fail}) {
   const name = parts[1];
-  const summary = h('p', {class: 'summary'});
+  const summary = summaryLine();
   const stalls = h('div');
   const diagnosis = why('Why is it behind?', path`consumer-groups/${name}/why`, signal);
   let isQueue = false;
   let members = [];
   let offsets = [];
+  const deleteOffsets = h('button', {class: 'dangerous', hidden: true, click: () => removeOffsets(name, offsets, refresh)}, 'Delete offsets');
   const reader = offset => members.find(member => member.partitions[offset.topic]?.includes(offset.partition));
   const partitions = new Table({
     label: 'Offsets',
     key: offset => `${offset.topic}/${offset.partition}`,
     empty: 'The group has committed no offsets.',
     columns: [
-      {name: 'Topic', sort: offset => offset.topic, cell: offset => h('a', {href: link(offset.topic)}, offset.topic)},
-      {name: 'Partition', number: true, sort: offset => offset.partition},
-      {name: 'Next to read', number: true, wide: true, sort: offset => offset.offset, format: count},
-      {name: 'End', number: true, wide: true, sort: offset => offset.high_watermark, format: count},
-      {name: 'Lag', number: true, sort: offset => offset.lag, format: count},
-      {name: 'Behind', number: true, sort: offset => offset.lag_seconds, format: duration},
+      {name: 'Topic', field: 'topic', cell: offset => anchor(link(offset.topic), offset.topic)},
+      {name: 'Partition', number: true, field: 'partition'},
+      {name: 'Next to read', number: true, wide: true, field: 'offset', format: count},
+      {name: 'End', number: true, wide: true, field: 'high_watermark', format: count},
+      {name: 'Lag', number: true, field: 'lag', format: count},
+      {name: 'Behind', number: true, field: 'lag_seconds', format: duration},
       {name: 'Member', wide: true, sort: offset => reader(offset)?.client_id ?? '', cell: offset => reader(offset)?.client_id ?? '–'},
     ],
   });
@@ -41,8 +40,8 @@ export async function show(container, {parts, signal, fail}) {
     key: member => member.member_id,
     empty: 'No members: nobody reads as this group now.',
     columns: [
-      {name: 'Client', sort: member => member.client_id, cell: member => [member.client_id, h('small', null, member.member_id)]},
-      {name: 'Address', wide: true, sort: member => member.client_host, cell: member => member.client_host.replace(/^\//, '')},
+      {name: 'Client', field: 'client_id', cell: member => [member.client_id, h('small', null, member.member_id)]},
+      {name: 'Address', wide: true, field: 'client_host', cell: member => member.client_host.replace(/^\//, '')},
       {name: 'Reads', cell: work},
     ],
   });
@@ -52,6 +51,7 @@ export async function show(container, {parts, signal, fail}) {
     isQueue = group.type === 'share';
     members = group.members;
     offsets = [...committed.offsets, ...committed.uncommitted];
+    deleteOffsets.hidden = committed.offsets.length === 0;
     const lag = total(offsets);
     replace(summary, stateBadge(group.state), ' ', [
       plural(members.length, 'member'), lag.records === null ? 'lag unknown' : `${plural(lag.records, 'message')} behind`, lag.seconds ? duration(lag.seconds) : '',
@@ -61,11 +61,11 @@ export async function show(container, {parts, signal, fail}) {
     people.update(members);
   };
   container.append(
-    h('p', {class: 'path'}, h('a', {href: '#/groups'}, 'Consumer groups')),
-    h('div', {class: 'title'}, h('h1', null, name), summary), stalls,
+    h('p', {class: 'path'}, anchor('#/groups', 'Consumer groups')),
+    heading(name, summary), stalls,
     h('div', {class: 'toolbar'}, diagnosis.button,
-      h('button', {click: () => reset(name, offsets, members, refresh)}, 'Reset offsets'),
-      h('button', {class: 'dangerous', click: () => remove(name, isQueue, members)}, 'Delete the group')),
+      button('Reset offsets', () => reset(name, offsets, members, refresh)), deleteOffsets,
+      button('Delete the group', () => remove(name, isQueue), 'dangerous')),
     diagnosis.answer, partitions.element, h('h2', null, 'Members'), people.element);
   await every(5, signal, refresh, fail);
 }
@@ -79,22 +79,26 @@ function work(member) {
   ];
 }
 
-function remove(group, isQueue, members) {
-  openDialog({
-    title: `Delete ${group}?`,
-    action: 'Delete',
-    dangerous: true,
+const topicsOf = offsets => [...new Set(offsets.map(offset => offset.topic))];
+
+function remove(group, isQueue) {
+  openPlan({
+    ...deletion(group),
     content: [
-      members.length > 0 && h('p', {class: 'problem'}, `The group has ${plural(members.length, 'member')}. Stop them first.`),
-      members.length === 0 && costPreview(send('DELETE', path`consumer-groups/${group}`, {query: {dry_run: true}})),
-      h('p', null, 'A client that uses this name again reads messages twice, or skips them.'),
-      isQueue && h('p', null, 'The topics and dead letters of this queue stay. ', h('a', {href: queueLink(group)}, 'Its own page'), ' deletes them, too.'),
+      paragraph('A client that uses this name again reads messages twice, or skips them.'),
+      isQueue && paragraph('The topics and dead letters of this queue stay. ', anchor(queueLink(group), 'Its own page'), ' deletes them, too.'),
     ],
-    submit: async () => {
-      await send('DELETE', path`consumer-groups/${group}`);
-      note(`Deleted ${group}`);
-      location.hash = '#/groups';
-    },
+    request: (_, query) => send('DELETE', path`consumer-groups/${group}`, {query}),
+    next: '#/groups',
+  });
+}
+
+function removeOffsets(group, offsets, next) {
+  openPlan({
+    ...deletion(`offsets of ${group}`),
+    content: field('Topic', select('topic', topicsOf(offsets)), 'The offsets in other topics stay.'),
+    request: ({topic}, mode) => send('DELETE', path`consumer-groups/${group}/offsets`, {query: {...mode, topic}}),
+    next,
   });
 }
 
@@ -114,59 +118,38 @@ function place(target, value) {
   }
 }
 
-/// Asks where to, shows what would change, and changes it.
-function reset(group, offsets, members, onMoved) {
-  const topics = [...new Set(offsets.map(offset => offset.topic))];
-  const to = h('select', {name: 'to'}, Object.entries(TARGETS).map(([value, text]) => h('option', {value}, text)));
-  const inputs = {
-    time: h('input', {name: 'time', type: 'datetime-local', step: 1, 'aria-label': 'Time'}),
-    shift: h('input', {name: 'shift', type: 'number', value: '-100', 'aria-label': 'Messages'}),
-    last: h('input', {name: 'last', type: 'number', min: 0, value: '100', 'aria-label': 'Messages before the end'}),
-    offset: h('input', {name: 'offset', type: 'number', min: 0, value: '0', 'aria-label': 'Offset'}),
-  };
-  const preview = h('div', {class: 'preview', role: 'status'});
-  const topic = topics.length
-    ? h('select', {name: 'topic'}, topics.map(one => h('option', {value: one}, one)))
-    : h('input', {name: 'topic', required: true});
-  const partition = h('input', {name: 'partition', type: 'number', min: 0, placeholder: 'all'});
-  const body = isPreview => ({
-    topic: topic.value,
-    ...(partition.value === '' ? {} : {partition: Number(partition.value)}),
-    to: place(to.value, inputs[to.value]?.value),
-    dry_run: isPreview,
-  });
-  const request = isPreview => send('POST', path`consumer-groups/${group}/offsets/reset`, {body: body(isPreview)});
-  let latest = 0;
-  const update = async () => {
-    for (const [name, input] of Object.entries(inputs)) input.hidden = to.value !== name;
-    if (!topic.value || to.value === 'time' && !inputs.time.value) return replace(preview);
-    const own = ++latest;
-    try {
-      const {moves, costs} = await request(true);
-      if (own !== latest) return undefined;
-      const again = moves.reduce((sum, one) => sum + Math.max(0, (one.from ?? one.to) - one.to), 0);
-      replace(preview,
-        costList(costs),
-        h('p', null, again > 0 && `${plural(again, 'message')} would be read again.`, moves.every(one => one.from === one.to) && 'Nothing would change.'),
-        h('table', null, h('thead', null, h('tr', null, ['Partition', 'From', 'To'].map(title => h('th', {class: 'number'}, title)))),
-          h('tbody', null, moves.map(one => h('tr', null, [one.partition, count(one.from), count(one.to)].map(cell => h('td', {class: 'number'}, cell)))))));
-    } catch (problem) {
-      if (own === latest) replace(preview, h('div', {class: 'error'}, problemText(problem)));
-    }
-    return undefined;
-  };
-  openDialog({
+function reset(group, offsets, members, next) {
+  const to = select('to', Object.entries(TARGETS));
+  const inputs = [
+    input('time', {type: 'datetime-local', step: 1, required: true, 'aria-label': 'Time'}),
+    numberInput('shift', {value: -100, 'aria-label': 'Messages'}),
+    numberInput('last', {min: 0, value: 100, 'aria-label': 'Messages before the end'}),
+    numberInput('offset', {min: 0, value: 0, 'aria-label': 'Offset'}),
+  ];
+  const showInput = () => inputs.forEach(each => { each.hidden = each.disabled = each.name !== to.value; });
+  to.addEventListener('input', showInput);
+  showInput();
+  openPlan({
     title: `Reset the offsets of ${group}`,
     action: 'Reset',
     content: [
       members.length > 0 && h('p', {class: 'problem'}, `The group has ${plural(members.length, 'member')}. Stop them first: until then this is only a preview.`),
-      field('Topic', topic), field('Partition', partition), field('To', to), Object.values(inputs), preview,
+      field('Topic', offsets.length ? select('topic', topicsOf(offsets)) : input('topic', {required: true})),
+      field('Partition', numberInput('partition', {min: 0, placeholder: 'all'})), field('To', to), inputs,
     ],
-    submit: async () => {
-      const {moves} = await request(false);
-      note(`Reset ${plural(moves.length, 'offset')}`);
-      await onMoved();
-    },
-  }).addEventListener('input', update);
-  update();
+    request: ({topic, partition, ...values}, mode) => send('POST', path`consumer-groups/${group}/offsets/reset`,
+      {body: {...mode, topic, partition: partition ? Number(partition) : undefined, to: place(values.to, values[values.to])}}),
+    describe: describeMoves,
+    done: ({moves}) => `Reset ${plural(moves.length, 'offset')}`,
+    next,
+  });
+}
+
+function describeMoves({moves}) {
+  const again = moves.reduce((sum, one) => sum + Math.max(0, (one.from ?? one.to) - one.to), 0);
+  const row = (tag, cells) => h('tr', null, cells.map(cell => h(tag, {class: 'number'}, cell)));
+  return [
+    paragraph(again > 0 && `${plural(again, 'message')} would be read again.`, moves.every(one => one.from === one.to) && 'Nothing would change.'),
+    h('table', null, row('th', ['Partition', 'From', 'To']), moves.map(one => row('td', [one.partition, one.from, one.to].map(count)))),
+  ];
 }

@@ -1,8 +1,8 @@
 // The consumer groups with their lag.
 
-import {h, every} from './dom.js';
+import {h, every, heading, anchor, badge} from './dom.js';
 import {get, path} from './api.js';
-import {Table} from './table.js';
+import {Table, searchField, matches} from './table.js';
 import {count, duration} from './format.js';
 
 /// The age of a lag takes a read of the partition. The groups of a page share so many reads.
@@ -11,7 +11,7 @@ const MAX_AGES = 200;
 const REQUESTS_AT_A_TIME = 4;
 
 export async function show(container, {signal, fail}) {
-  const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name'});
+  const search = searchField('Filter by name');
   const internal = h('input', {type: 'checkbox', name: 'internal'});
   let groups = [];
   const lags = new Map();
@@ -22,15 +22,15 @@ export async function show(container, {signal, fail}) {
     onTurn: () => measurePage(),
     empty: 'No consumer groups. They appear when a client reads as a member of one.',
     columns: [
-      {name: 'Group', sort: group => group.group_id, cell: groupName},
-      {name: 'State', sort: group => group.state, format: stateBadge},
+      {name: 'Group', field: 'group_id', cell: groupName},
+      {name: 'State', field: 'state', format: stateBadge},
       {name: 'Topics', wide: true, cell: group => lags.get(group.group_id)?.topics.join(', ') ?? '–'},
-      {name: 'Lag', number: true, sort: group => lags.get(group.group_id)?.records, cell: group => count(lags.get(group.group_id)?.records)},
+      {name: 'Lag', number: true, sort: group => lags.get(group.group_id)?.records, format: count},
       {name: 'Behind', number: true, sort: group => lags.get(group.group_id)?.seconds, cell: group => age(lags.get(group.group_id))},
     ],
   });
   const shown = () => groups.filter(group =>
-    group.group_id.toLowerCase().includes(search.value.trim().toLowerCase()) && (internal.checked || !group.internal));
+    matches(group.group_id, search) && (internal.checked || !group.internal));
   const update = () => table.update(shown());
   const measure = async ({group_id: id}) => {
     try {
@@ -49,7 +49,7 @@ export async function show(container, {signal, fail}) {
     update();
   };
   for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
-  container.append(h('div', {class: 'title'}, h('h1', null, 'Consumer groups')),
+  container.append(heading('Consumer groups'),
     h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal groups')), table.element);
   await every(5, signal, async () => {
     groups = (await get('consumer-groups', {}, signal)).groups;
@@ -69,12 +69,12 @@ export function groupLink(group) {
 /// A link to a group of a list, with its kind unless it is a consumer group.
 export function groupName(group) {
   const kind = group.internal ? 'internal' : {share: 'queue', streams: 'streams'}[group.type];
-  return [h('a', {href: groupLink(group.group_id)}, group.group_id), kind && [' ', h('span', {class: 'badge'}, kind)]];
+  return [anchor(groupLink(group.group_id), group.group_id), kind && [' ', badge(kind)]];
 }
 
 export function stateBadge(state) {
   const isActive = /^(stable|assigning|reconciling|preparingrebalance|completingrebalance)$/i.test(state);
-  return h('span', {class: isActive ? 'badge good' : 'badge'}, state);
+  return badge(state, isActive ? 'good' : '');
 }
 
 /// The lag in all partitions together, and the age of the oldest message that was not read. The lag is null if that of

@@ -1,22 +1,20 @@
 // The dialogs that create, change and reverse a link, and lift a fence.
 
-import {h, replace} from './dom.js';
+import {h, replace, paragraph, button, badge} from './dom.js';
 import {path, send} from './api.js';
-import {field, openDialog} from './dialog.js';
-import {count} from './format.js';
+import {field, openDialog, select, input, checkbox} from './dialog.js';
+import {count, words} from './format.js';
 import {note} from './note.js';
-import {problemText} from './problem.js';
-import {button, differenceList, patterns, words} from './link-parts.js';
+import {errorBox} from './problem.js';
+import {differenceList, patterns} from './link-parts.js';
+import {valuesOf} from './modal.js';
 
 const MAX_ITEMS = 200;
 const MIB = 1 << 20;
 const NEW_LINK = {topics: [], exclude: [], groups: ['*'], exclude_groups: [], schemas: true, acls: false, bytes_per_second: 0};
 const PATTERNS = 'Names or patterns, such as orders* payments';
 
-const input = (name, attributes) => h('input', {name, autocomplete: 'off', spellcheck: 'false', ...attributes});
-const select = (name, ...values) => h('select', {name}, values.map(value => h('option', null, value)));
 const pem = name => h('textarea', {name, rows: 2, spellcheck: 'false', placeholder: '-----BEGIN'});
-const checkbox = (name, checked, text) => h('p', null, h('label', null, h('input', {type: 'checkbox', name, checked}), ' ', text));
 
 function showLink({name}, {differences}) {
   location.assign(path`#/links/${name}`);
@@ -52,7 +50,7 @@ export function reverse() {
     action: 'Reverse',
     dangerous: true,
     content: [
-      h('p', null, 'Topics of this cluster become read-only mirrors of the cluster that has taken them over. Messages that only this cluster has are first saved in other topics.'),
+      paragraph('Topics of this cluster become read-only mirrors of the cluster that has taken them over. Messages that only this cluster has are first saved in other topics.'),
       field('Name', input('name', {required: true})), sourceFields(''), topicsField()],
     request: values => [path`links/${values.name}/reverse`, {...source(values), topics: patterns(values.topics)}],
     done: showLink,
@@ -65,7 +63,7 @@ export function unfence() {
     action: 'Unfence',
     dangerous: true,
     verb: 'unfenced',
-    content: [h('p', null, 'Topics that another cluster has promoted take writes again. The other cluster does not get these writes.'), topicsField('')],
+    content: [paragraph('Topics that another cluster has promoted take writes again. The other cluster does not get these writes.'), topicsField('')],
     request: values => ['links/unfence', {topics: patterns(values.topics)}],
     done: (_, plan) => note(`Unfenced topics: ${count(plan.items.length)}`),
   });
@@ -85,14 +83,14 @@ function openWithPreview({request, done, content, verb = 'copied', ...options}) 
   const showPreview = ({target: {form}}) => {
     if (!form.reportValidity()) return;
     replace(preview, 'Checking…');
-    post(Object.fromEntries(new FormData(form)), true).then(
+    post(valuesOf(form), true).then(
       plan => replace(preview, planText(plan.items, verb), differenceList(plan)),
-      error => replace(preview, h('div', {class: 'error'}, problemText(error))))
+      error => replace(preview, errorBox(error)))
       .then(() => preview.scrollIntoView({block: 'nearest'}));
   };
   openDialog({
     ...options,
-    content: [content, h('p', null, button('Preview', showPreview)), preview],
+    content: [content, paragraph(button('Preview', showPreview)), preview],
     submit: async values => done(values, await post(values, false)),
   });
 }
@@ -101,9 +99,9 @@ function planText(items, verb) {
   if (!items.length) return `Nothing would be ${verb}.`;
   return [
     items.toSorted((one, other) => one.copied - other.copied).slice(0, MAX_ITEMS).map(item => h('p', null,
-      h('span', {class: item.copied ? 'badge good' : 'badge warn'}, item.copied ? verb : `not ${verb}`),
+      badge(item.copied ? verb : `not ${verb}`, item.copied ? 'good' : 'warn'),
       words(item.kind), ' ', item.local_name ?? item.name, item.note && `: ${item.note}`)),
-    items.length > MAX_ITEMS && h('p', null, `and ${count(items.length - MAX_ITEMS)} more`),
+    items.length > MAX_ITEMS && paragraph(`and ${count(items.length - MAX_ITEMS)} more`),
   ];
 }
 
@@ -111,8 +109,8 @@ function sourceFields(from, hint) {
   return [
     field('Source', input('from', {required: true, value: from}), 'HOST:PORT of its brokers, with commas'),
     h('details', null, h('summary', null, 'TLS and login'),
-      field('Protocol', select('security.protocol', '', 'PLAINTEXT', 'SSL', 'SASL_SSL', 'SASL_PLAINTEXT'), hint),
-      field('Mechanism', select('mechanism', 'SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN')),
+      field('Protocol', select('security.protocol', ['', 'PLAINTEXT', 'SSL', 'SASL_SSL', 'SASL_PLAINTEXT']), hint),
+      field('Mechanism', select('mechanism', ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'])),
       field('User', input('sasl.username')),
       field('Password', input('sasl.password', {type: 'password', autocomplete: 'new-password'})),
       field('Trusted certificates', pem('ssl.truststore.certificates')),
@@ -137,7 +135,7 @@ function copyFields(link, ...more) {
     h('details', null, h('summary', null, 'More options'),
       field('Topics to leave out', list('exclude')), field('Groups', list('groups')), field('Groups to leave out', list('exclude_groups')),
       field('Limit in MiB/s', input('rate', {type: 'number', min: 0, step: 'any', value: link.bytes_per_second / MIB || null})),
-      more, checkbox('schemas', link.schemas, 'Copy the schemas'), checkbox('acls', link.acls, 'Copy the ACLs')),
+      more, paragraph(checkbox('schemas', 'Copy the schemas', link.schemas)), paragraph(checkbox('acls', 'Copy the ACLs', link.acls))),
   ];
 }
 

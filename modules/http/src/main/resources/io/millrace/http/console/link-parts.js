@@ -1,19 +1,17 @@
 // What the pages about links have in common.
 
-import {h} from './dom.js';
+import {h, summaryLine, badge} from './dom.js';
 import {command} from './command.js';
-import {count, duration, plural} from './format.js';
+import {count, duration, plural, words} from './format.js';
 
 const COLOURS = {copying: 'good', forwarding: 'good', promoted: '', writable: '', stopped: 'bad'};
 
-export const words = name => name.replaceAll('_', ' ');
-export const badge = state => h('span', {class: `badge ${COLOURS[state] ?? 'warn'}`}, words(state));
-export const button = (text, click, kind) => h('button', {class: kind, click}, text);
+export const linkBadge = state => badge(words(state), COLOURS[state] ?? 'warn');
 export const patterns = text => text.split(/[\s,]+/).filter(Boolean);
 
 /// What a check of a link has found.
 export const differenceList = ({differences}) => differences && [
-  h('p', {class: 'summary'}, `${plural(differences.length, 'difference')} after the cutover`),
+  summaryLine(`${plural(differences.length, 'difference')} after the cutover`),
   differences.map(({reason, remedy}) => h('div', {class: 'problem'}, h('strong', null, reason), h('p', null, command(remedy)))),
 ];
 
@@ -28,7 +26,7 @@ export const lagInMessages = lag('lag_records', count);
 export const lagInTime = lag('lag_ms', ms => duration(ms / 1000));
 
 export const STATE_COLUMNS = [
-  {name: 'State', sort: row => row.state, format: badge},
+  {name: 'State', field: 'state', format: linkBadge},
   {name: 'Lag', number: true, sort: row => row.lag_records ?? Number.MAX_VALUE, cell: lagInMessages},
   {name: 'Behind', number: true, wide: true, sort: row => row.lag_ms ?? Number.MAX_VALUE, cell: lagInTime},
 ];

@@ -1,13 +1,13 @@
 // One link: its mirrors, what holds them up, and the cutover.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, paragraph, button, tile, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {command} from './command.js';
-import {field, openDialog, select} from './dialog.js';
+import {field, openDialog, select, numberInput, deletion} from './dialog.js';
 import {count, plural, time} from './format.js';
-import {problemText} from './problem.js';
-import {STATE_COLUMNS, badge, button, differenceList, isDetached, lagInMessages, lagInTime, patterns} from './link-parts.js';
+import {errorBox, taskButton} from './problem.js';
+import {STATE_COLUMNS, linkBadge, differenceList, isDetached, lagInMessages, lagInTime, patterns} from './link-parts.js';
 import {alter, topicsField} from './link-forms.js';
 
 const MAX_LINES = 20;
@@ -22,7 +22,7 @@ export async function show(container, {parts: [, name], signal, fail}) {
     key: mirror => mirror.topic,
     empty: 'No mirrors.',
     columns: [
-      {name: 'Topic', sort: mirror => mirror.topic, cell: mirror =>
+      {name: 'Topic', field: 'topic', cell: mirror =>
         h('span', null, topicLink(mirror.topic), mirror.saved_topic && h('small', null, 'removed messages are in ', topicLink(mirror.saved_topic)))},
       {name: 'Partitions', number: true, wide: true, sort: mirror => mirror.partitions.length, format: count},
       ...STATE_COLUMNS,
@@ -40,22 +40,21 @@ export async function show(container, {parts: [, name], signal, fail}) {
     },
     post: async (action, body = {}) => page.update(await send('POST', path`links/${name}/${action}`, {body})),
   };
-  container.append(h('p', {class: 'path'}, h('a', {href: '#/links'}, 'Links')), h('h1', null, name), summary, toolbar, result, table.element);
+  container.append(h('p', {class: 'path'}, anchor('#/links', 'Links')), h('h1', null, name), summary, toolbar, result, table.element);
   await every(2, signal, async () => page.update(await get(path`links/${name}`, {}, signal)), fail);
 }
 
-const topicLink = topic => h('a', {href: path`#/topics/${topic}`}, topic);
+const topicLink = topic => anchor(path`#/topics/${topic}`, topic);
 const partitionsOf = mirrors => mirrors.flatMap(({topic, partitions}) => partitions.map(each => ({...each, topic, name: `${topic} [${each.partition}]`})));
 const rest = (items, limit) => items.length > limit && ` and ${count(items.length - limit)} more`;
-const lines = texts => [texts.slice(0, MAX_LINES).map(text => h('p', null, text)), rest(texts, MAX_LINES)];
+const lines = texts => [texts.slice(0, MAX_LINES).map(text => paragraph(text)), rest(texts, MAX_LINES)];
 
 const uncopied = ({uncopied_topics: topics}) =>
   topics.length > 0 && h('p', {class: 'error'}, `Not being copied: ${topics.slice(0, MAX_LINES).join(', ')}`, rest(topics, MAX_LINES));
 
 function facts(link) {
-  const tile = (name, value) => h('div', null, h('dt', null, name), h('dd', null, value));
   return [
-    h('p', {class: 'summary'}, badge(link.state), ` from ${link.from}`, link.progress && `: ${link.progress}`),
+    summaryLine(linkBadge(link.state), ` from ${link.from}`, link.progress && `: ${link.progress}`),
     uncopied(link),
     h('dl', {class: 'tiles'}, tile('Lag in messages', lagInMessages(link)), tile('Behind', lagInTime(link)),
       tile('Topics', count(link.mirror_count)), tile('Stopped partitions', count(link.stopped_partitions))),
@@ -67,11 +66,11 @@ function troubles(link) {
   const troubled = partitionsOf(link.mirrors).filter(each => each.reason).sort((one, other) => (other.state === 'stopped') - (one.state === 'stopped'));
   const all = [...link.troubles];
   for (const group of Map.groupBy(troubled, each => each.state + each.reason + each.remedy).values()) {
-    all.push({...group[0], where: [badge(group[0].state), group.slice(0, MAX_NAMES).map(each => each.name).join(', '), rest(group, MAX_NAMES)]});
+    all.push({...group[0], where: [linkBadge(group[0].state), group.slice(0, MAX_NAMES).map(each => each.name).join(', '), rest(group, MAX_NAMES)]});
   }
   return [
     all.slice(0, MAX_LINES).map(({reason, where, remedy}) =>
-      h('div', {class: 'problem'}, h('strong', null, reason), where && h('p', null, where), remedy && h('p', null, command(remedy)))),
+      h('div', {class: 'problem'}, h('strong', null, reason), where && paragraph(where), remedy && paragraph(command(remedy)))),
     rest(all, MAX_LINES),
   ];
 }
@@ -92,12 +91,7 @@ function losses(link) {
 function actions(page) {
   const {state, mirrors, stopped_partitions: stopped} = page.link;
   const hasMirrors = !mirrors.every(isDetached);
-  const direct = (text, work) => button(text, async ({target}) => {
-    replace(page.result);
-    target.disabled = true;
-    await work().catch(error => page.result.append(h('div', {class: 'error', role: 'alert'}, problemText(error))));
-    target.disabled = false;
-  });
+  const direct = (text, work) => taskButton(text, page.result, work);
   return [
     state === 'paused' ? direct('Resume', () => page.post('resume')) : !isDetached(page.link) && direct('Pause', () => page.post('pause')),
     stopped > 0 && button('Repair partitions', () => repair(page)),
@@ -116,7 +110,7 @@ function stopForwarding(page) {
     title: 'Stop forwarding?',
     action: 'Stop',
     dangerous: true,
-    content: h('p', null, 'Producers that have moved to this cluster can no longer write to the mirrors.'),
+    content: paragraph('Producers that have moved to this cluster can no longer write to the mirrors.'),
     submit: () => page.post('forward', {on: false}),
   });
 }
@@ -141,14 +135,14 @@ async function check({link, signal}, target) {
 
 function promote(page) {
   const checked = h('div', {class: 'preview', role: 'status'});
-  check(page, checked).catch(error => replace(checked, h('div', {class: 'error'}, problemText(error))));
+  check(page, checked).catch(error => replace(checked, errorBox(error)));
   openDialog({
     title: 'Promote topics?',
     action: 'Promote',
     dangerous: true,
     content: [
-      h('p', null, 'The last messages and offsets are copied, and the mirrors become writable. A Millrace source refuses writes from then on. At a Kafka source, stop the producers first.'),
-      topicsField(), field('Roll back after, in seconds', h('input', {name: 'seconds', type: 'number', min: 1, value: 60, required: true})),
+      paragraph('The last messages and offsets are copied, and the mirrors become writable. A Millrace source refuses writes from then on. At a Kafka source, stop the producers first.'),
+      topicsField(), field('Roll back after, in seconds', numberInput('seconds', {min: 1, value: 60, required: true})),
       checked],
     submit: values => page.post('promote', {topics: patterns(values.topics), timeout_ms: values.seconds * 1000}),
   });
@@ -160,7 +154,7 @@ function failOver(page) {
     action: 'Fail over',
     dangerous: true,
     content: [
-      h('p', null, `The mirrors become writable at once. Open transactions are aborted, and what is not copied yet stays missing. Lag in messages: ${lagInMessages(page.link)}.`),
+      paragraph(`The mirrors become writable at once. Open transactions are aborted, and what is not copied yet stays missing. Lag in messages: ${lagInMessages(page.link)}.`),
       topicsField()],
     submit: values => page.post('failover', {topics: patterns(values.topics)}),
   });
@@ -169,19 +163,15 @@ function failOver(page) {
 function remove(link) {
   const mirrors = link.mirrors.filter(mirror => !isDetached(mirror));
   openDialog({
-    title: `Delete ${link.name}?`,
-    action: 'Delete',
-    dangerous: true,
-    content: h('p', null, 'Its topics stay.', mirrors.length > 0 && ` This fails over ${plural(mirrors.length, 'mirror')}: what is not copied yet stays missing.`),
-    submit: async () => {
-      await send('DELETE', path`links/${link.name}`);
-      location.assign('#/links');
-    },
+    ...deletion(link.name),
+    content: paragraph('Its topics stay.', mirrors.length > 0 && ` This fails over ${plural(mirrors.length, 'mirror')}: what is not copied yet stays missing.`),
+    submit: () => send('DELETE', path`links/${link.name}`),
+    next: '#/links',
   });
 }
 
 async function verify({link, result, signal}) {
-  const progress = h('p', {class: 'summary'}, 'Verifying…');
+  const progress = summaryLine('Verifying…');
   const totals = {records: 0, skipped: 0, differences: 0};
   const report = () => `${plural(totals.records, 'equal message')}, ${count(totals.skipped)} skipped, ${plural(totals.differences, 'difference')}`;
   result.replaceChildren(progress);

@@ -1,9 +1,8 @@
 // Buttons for what one request can fix. For the rest, the page only shows the command.
 
-import {h} from './dom.js';
+import {h, button} from './dom.js';
 import {get, path, send} from './api.js';
 import {openDialog} from './dialog.js';
-import {note} from './note.js';
 
 const MENDS = [
   {
@@ -43,7 +42,7 @@ const MENDS = [
 export function mendButton(text) {
   for (const mend of MENDS) {
     const found = mend.command.exec(text || '');
-    if (found) return h('button', {class: 'small', click: () => ask(mend, found[1])}, mend.name);
+    if (found) return button(mend.name, () => ask(mend, found[1]), 'small');
   }
   return null;
 }
@@ -54,10 +53,8 @@ function ask(mend, subject) {
     action: mend.action,
     dangerous: mend.dangerous,
     content: h('p', null, mend.content),
-    submit: async () => {
-      await mend.run(subject);
-      note(mend.done(subject));
-      dispatchEvent(new Event('fixed'));
-    },
+    submit: () => mend.run(subject),
+    done: mend.done(subject),
+    next: () => dispatchEvent(new Event('fixed')),
   });
 }

@@ -1,6 +1,6 @@
 // The messages of a topic: search, live view, download, and writing one.
 
-import {h, replace} from './dom.js';
+import {h, replace, term} from './dom.js';
 import {get, path, Problem} from './api.js';
 import {count, csv, plural, prettyJson, time} from './format.js';
 import {download} from './dialog.js';
@@ -265,9 +265,7 @@ export function all(topic, message) {
   const value = h('pre', {tabindex: 0}, text === null ? h('i', null, 'none: it deletes the key in a compacted topic') : text.slice(0, MAX_SHOWN));
   return [
     h('dl', null,
-      h('dt', null, 'Partition'), h('dd', null, message.partition),
-      h('dt', null, 'Offset'), h('dd', null, message.offset),
-      h('dt', null, 'Time'), h('dd', null, time(message.timestamp)),
+      term('Partition', message.partition), term('Offset', message.offset), term('Time', time(message.timestamp)),
       h('dt', null, 'Key'), h('dd', {class: 'text'}, key === null ? h('i', null, 'none') : withoutControls(key)),
       headers.map(([name, one]) => [h('dt', null, name), h('dd', {class: 'text'}, one ?? h('i', null, 'none'))])),
     value,

@@ -1,6 +1,6 @@
 // The partitions that are moving to other nodes.
 
-import {h, every} from './dom.js';
+import {h, every, anchor} from './dom.js';
 import {getIfAllowed} from './api.js';
 import {Table} from './table.js';
 import {link} from './topics.js';
@@ -13,11 +13,11 @@ export function showMoves(container, topic, {signal, fail}) {
     key: move => `${move.topic}/${move.partition}`,
     empty: 'No partition is moving to another node.',
     columns: [
-      {name: 'Topic', sort: move => move.topic, cell: move => h('a', {href: link(move.topic, 'partitions')}, move.topic)},
-      {name: 'Partition', number: true, sort: move => move.partition},
+      {name: 'Topic', field: 'topic', cell: move => anchor(link(move.topic, 'partitions'), move.topic)},
+      {name: 'Partition', number: true, field: 'partition'},
       {name: 'From', cell: move => nodes(move.removing)},
       {name: 'To', cell: move => nodes(move.adding)},
-      {name: 'Copied', number: true, sort: move => move.copied_percent, cell: ({copied_percent: percent}) =>
+      {name: 'Copied', number: true, field: 'copied_percent', cell: ({copied_percent: percent}) =>
         percent === null ? 'unknown' : [h('meter', {max: 100, value: percent, 'aria-hidden': 'true'}), ` ${percent} %`]},
     ],
   });

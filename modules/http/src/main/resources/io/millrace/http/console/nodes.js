@@ -1,6 +1,6 @@
 // The nodes, their disks, the partitions that move between them, and the quorum that keeps the metadata.
 
-import {h, every} from './dom.js';
+import {h, every, summaryLine, badge} from './dom.js';
 import {get} from './api.js';
 import {Table} from './table.js';
 import {bytes, count, duration} from './format.js';
@@ -15,19 +15,19 @@ export async function show(container, {signal, fail}) {
     key: node => String(node.id),
     empty: 'No nodes',
     columns: [
-      {name: 'Node', sort: node => node.id, cell: node => `node ${node.id}`},
-      {name: 'State', sort: node => node.state, cell: node => [
+      {name: 'Node', field: 'id', cell: node => `node ${node.id}`},
+      {name: 'State', field: 'state', cell: node => [
         h('span', {class: GOOD.includes(node.state) ? 'badge good' : node.state === 'drained' ? 'badge warn' : 'badge bad'},
           node.state === 'fenced' ? 'down (fenced)' : node.state),
-        node.roles.length === 1 && h('span', {class: 'badge'}, `${node.roles[0]} only`),
-        node.cordoned && h('span', {class: 'badge warn'}, 'cordoned'),
-        node.moves_to && h('span', {class: 'badge warn'}, 'is emptied'),
+        node.roles.length === 1 && badge(`${node.roles[0]} only`),
+        node.cordoned && badge('cordoned', 'warn'),
+        node.moves_to && badge('is emptied', 'warn'),
         node.problem && h('small', null, node.problem)]},
-      {name: 'Address', wide: true, sort: node => node.host, cell: node => `${node.host}:${node.port}`},
+      {name: 'Address', wide: true, field: 'host', cell: node => `${node.host}:${node.port}`},
       {name: 'Rack', wide: true, sort: node => node.rack ?? '', cell: node => node.rack || '–'},
       {name: 'Version', wide: true, sort: node => node.version ?? '', cell: node => node.commit ? `${node.version} (${node.commit})` : node.version ?? '–'},
-      {name: 'Leads', number: true, sort: node => node.leaders, format: count},
-      {name: 'Holds', number: true, wide: true, sort: node => node.replicas, format: count},
+      {name: 'Leads', number: true, field: 'leaders', format: count},
+      {name: 'Holds', number: true, wide: true, field: 'replicas', format: count},
       {name: 'Disk', cell: node => node.disks.length ? node.disks.map(disk) : '–'},
     ],
   });
@@ -36,16 +36,16 @@ export async function show(container, {signal, fail}) {
     key: replica => String(replica.node),
     empty: 'The quorum has no leader, or you may not see it.',
     columns: [
-      {name: 'Node', sort: replica => replica.node, cell: replica => `node ${replica.node}`},
-      {name: 'Role', sort: replica => replica.role, cell: replica => h('span', {class: replica.role === 'controller' ? 'badge good' : 'badge'}, replica.role)},
-      {name: 'Lag', number: true, sort: replica => replica.lag, format: count},
-      {name: 'Last fetch', number: true, sort: replica => replica.seconds_since_fetch, cell: replica => replica.role === 'controller' || replica.seconds_since_fetch === null ? '–' : `${duration(replica.seconds_since_fetch)} ago`},
+      {name: 'Node', field: 'node', cell: replica => `node ${replica.node}`},
+      {name: 'Role', field: 'role', cell: replica => badge(replica.role, replica.role === 'controller' ? 'good' : '')},
+      {name: 'Lag', number: true, field: 'lag', format: count},
+      {name: 'Last fetch', number: true, field: 'seconds_since_fetch', cell: replica => replica.role === 'controller' || replica.seconds_since_fetch === null ? '–' : `${duration(replica.seconds_since_fetch)} ago`},
     ],
   });
   container.append(h('h1', null, 'Nodes'), table.element);
   showMoves(container, null, {signal, fail});
   container.append(h('h2', null, 'Metadata quorum'),
-    h('p', {class: 'summary'}, 'The voters keep the metadata of the cluster. One of them is the controller, which chooses the leaders of partitions.'),
+    summaryLine('The voters keep the metadata of the cluster. One of them is the controller, which chooses the leaders of partitions.'),
     voters.element, h('h2', null, 'Add a node'),
     h('p', null, 'On the machine of a node, this prints the command that starts another one: ', command('millrace cluster invite')));
   const quorum = every(5, signal, async () => {
@@ -61,7 +61,7 @@ export async function show(container, {signal, fail}) {
 }
 
 function disk({path, total_bytes: total, usable_bytes: free, problem}) {
-  if (problem) return h('div', null, h('span', {class: 'badge bad'}, problem));
+  if (problem) return h('div', null, badge(problem, 'bad'));
   if (!total || free === null || free === undefined) return h('div', null, path);
   const used = 1 - free / total;
   return h('div', {class: 'disk', title: path},

@@ -1,9 +1,10 @@
 // The cluster at a glance, with charts of the last hours.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, tile, anchor, summaryLine} from './dom.js';
 import {get} from './api.js';
 import {bytes, count, duration, plural, rate} from './format.js';
 import {Chart} from './chart.js';
+import {listTopics, countPartitions, isInternal} from './topics.js';
 
 const HOURS = {1: 'Last hour', 6: '6 hours', 24: '24 hours'};
 
@@ -36,7 +37,7 @@ export async function show(container, {query, signal, fail}) {
       ({nodes} = await get('metrics/history', {hours}, signal));
     } catch (error) {
       if (error.status !== 403) throw error;
-      replace(area, h('p', {class: 'summary'}, 'You see charts here if you may describe the cluster.'));
+      replace(area, summaryLine('You see charts here if you may describe the cluster.'));
       return;
     }
     const now = Math.max(...nodes.map(node => node.end_ms));
@@ -49,15 +50,16 @@ export async function show(container, {query, signal, fail}) {
       })), [Math.max(first, now - hours * 3_600_000), now]);
   }, fail);
   await every(10, signal, async () => {
-    const cluster = await get('cluster', {}, signal);
+    const [cluster, all] = await Promise.all([get('cluster', {}, signal), listTopics(signal)]);
+    const topics = all.filter(topic => !isInternal(topic));
     // a partition that has lost its leader counts as under-replicated, too
     const complete = cluster.partitions - Math.max(cluster.under_replicated_partitions, cluster.offline_partitions);
-    replace(tiles, [
-      ['Running', `${cluster.running_nodes} of ${plural(cluster.nodes, 'node')}`, '#/nodes'], ['Topics', cluster.topics, '#/topics'], ['Partitions', cluster.partitions],
-      ['Fully replicated', cluster.partitions ? `${Math.floor(complete / cluster.partitions * 100)} %` : '–'],
-      ['Controller', cluster.controller === null || cluster.controller === undefined ? '–' : `node ${cluster.controller}`, '#/nodes'],
-    ].map(([title, value, href]) => h('div', null, h('dt', null, title),
-      h('dd', null, href ? h('a', {href}, typeof value === 'number' ? count(value) : value) : typeof value === 'number' ? count(value) : value))));
+    replace(tiles,
+      tile('Running', anchor('#/nodes', `${cluster.running_nodes} of ${plural(cluster.nodes, 'node')}`)),
+      tile('Topics', anchor('#/topics', count(topics.length))),
+      tile('Partitions', count(countPartitions(topics))),
+      tile('Fully replicated', cluster.partitions ? `${Math.floor(complete / cluster.partitions * 100)} %` : '–'),
+      tile('Controller', anchor('#/nodes', Number.isInteger(cluster.controller) ? `node ${cluster.controller}` : '–')));
   }, fail);
   await history;
 }

@@ -1,6 +1,6 @@
 // What is wrong with a request, and what to do. A missing permission has a button that grants it, for users who may do that.
 
-import {h} from './dom.js';
+import {h, replace, button} from './dom.js';
 import {get, send, userName} from './api.js';
 import {command} from './command.js';
 import {openModal} from './modal.js';
@@ -11,6 +11,16 @@ export function problemText(problem) {
   return [h('strong', null, problem.message), problem.next && h('p', null, command(problem.next), ' ', grantButton(problem.next))];
 }
 
+export const errorBox = problem => h('div', {class: 'error', role: 'alert'}, problemText(problem));
+
+/// A button that is disabled while its work runs, and shows a failure in `place`.
+export const taskButton = (text, place, work) => button(text, async ({target}) => {
+  replace(place);
+  target.disabled = true;
+  await work().catch(error => place.append(errorBox(error)));
+  target.disabled = false;
+});
+
 /// Who may see the ACLs, by name. Others are not offered a button that would fail.
 const administrators = new Map();
 
@@ -18,15 +28,15 @@ function grantButton(text) {
   const right = missingRight(text);
   if (!right) return null;
   const user = userName();
-  const button = h('button', {class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');
+  const offer = h('button', {class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');
   if (!administrators.has(user)) {
     administrators.set(user, false);
     get('acls').then(() => {
       administrators.set(user, true);
-      button.hidden = false;
+      offer.hidden = false;
     }, () => {});
   }
-  return button;
+  return offer;
 }
 
 function grant(right) {

@@ -1,8 +1,8 @@
 // The dialog that writes a message.
 
-import {h} from './dom.js';
+import {h, button} from './dom.js';
 import {get, path, send} from './api.js';
-import {field, openDialog} from './dialog.js';
+import {field, openDialog, select, input, numberInput, checkbox} from './dialog.js';
 import {note} from './note.js';
 import {prettyJson} from './format.js';
 
@@ -24,15 +24,15 @@ export async function produce(topic, message, onWritten = () => {}) {
     title: `Write a message to ${topic}`,
     action: 'Write',
     content: isBinary ? h('p', null, 'This message is binary, so it is written as it is.') : [
-      field('Key', h('input', {name: 'key', value: message?.key ?? '', autocomplete: 'off'}), 'Messages with the same key are in the same partition. Empty for none.'),
+      field('Key', input('key', {value: message?.key ?? ''}), 'Messages with the same key are in the same partition. Empty for none.'),
       field('Value', value),
       h('div', {class: 'toolbar'},
-        h('button', {class: 'small', click: () => { value.value = prettyJson(value.value); }}, 'Indent JSON'),
-        h('label', null, h('input', {type: 'checkbox', name: 'none', checked: message !== null && message.value === null}), ' No value: deletes the key in a compacted topic')),
+        button('Indent JSON', () => { value.value = prettyJson(value.value); }, 'small'),
+        checkbox('none', 'No value: deletes the key in a compacted topic', message?.value === null)),
       schemas,
       h('div', {class: 'pair'},
         field('Headers', h('textarea', {name: 'headers', rows: 2, spellcheck: 'false', placeholder: 'name: value'}, headers), 'One in a line'),
-        field('Partition', h('input', {name: 'partition', type: 'number', min: 0, placeholder: message ? 'as before, or by a new key' : 'by the key'}))),
+        field('Partition', numberInput('partition', {min: 0, placeholder: message ? 'as before, or by a new key' : 'by the key'}))),
     ],
     submit: async values => {
       const body = isBinary
@@ -63,8 +63,7 @@ async function schemaFields(topic, isNew) {
   const choice = (name, own) => {
     // of the default context, or else of another
     const chosen = subjects.includes(own) ? own : subjects.find(subject => subject.replace(/^:\.[^:]*:/, '') === own);
-    return h('select', {name}, h('option', {value: ''}, 'none'),
-      subjects.map(subject => h('option', {value: subject, selected: isNew && subject === chosen}, subject)));
+    return select(name, [['', 'none'], ...subjects], isNew && chosen);
   };
   return subjects.length > 0 && h('div', {class: 'pair'},
     field('Schema of the key', choice('key_schema', `${topic}-key`)),

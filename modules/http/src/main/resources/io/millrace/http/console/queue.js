@@ -1,16 +1,15 @@
 // One queue: its messages by state, what holds it up, its settings, workers and partitions.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, paragraph, button, term, tile, heading, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
-import {duration, plural} from './format.js';
-import {field, openDialog} from './dialog.js';
-import {costPreview} from './costs.js';
-import {note} from './note.js';
+import {duration, plural, exactly, parseUnits} from './format.js';
+import {field, select, input, numberInput, deletion} from './dialog.js';
 import {link} from './topics.js';
 import {STATES, figure, lossBadge, oldest, queueLink, stallList} from './queues.js';
 import {delayedTab} from './delayed.js';
 import {deadLettersTab} from './dead-letters.js';
+import {openPlan} from './plan.js';
 
 /// Each tab fills its element, and returns a function that shows a new description of the queue.
 const TABS = {'': ['Overview', overviewTab], delayed: ['Delayed', delayedTab], dead: ['Dead letters', deadLettersTab]};
@@ -18,23 +17,23 @@ const TABS = {'': ['Overview', overviewTab], delayed: ['Delayed', delayedTab], d
 export async function show(container, {parts, signal, fail}) {
   const name = parts[1];
   const tab = Object.hasOwn(TABS, parts[2]) ? parts[2] : '';
-  const summary = h('p', {class: 'summary'});
+  const summary = summaryLine();
   const stalls = h('div');
   const tiles = h('dl', {class: 'tiles'});
   const content = h('div', {class: 'content'});
   container.append(
-    h('p', {class: 'path'}, h('a', {href: '#/queues'}, 'Queues')),
-    h('div', {class: 'title'}, h('h1', null, name), summary), stalls, tiles,
+    h('p', {class: 'path'}, anchor('#/queues', 'Queues')),
+    heading(name, summary), stalls, tiles,
     h('div', {class: 'tabs'}, Object.entries(TABS).map(([id, [title]]) => h('a', {href: queueLink(name, id), 'aria-current': id === tab && 'page'}, title))),
     content);
   const refresh = async () => {
     const queue = await get(path`queues/${name}`, {}, signal);
-    replace(summary, plural(queue.workers.length, 'worker'), queue.topics.map(topic => [' · reads ', h('a', {href: link(topic)}, topic)]),
+    replace(summary, plural(queue.workers.length, 'worker'), queue.topics.map(topic => [' · reads ', anchor(link(topic), topic)]),
       lossBadge(queue.deleted_unread));
     replace(stalls, stallList(queue.stalls));
     replace(tiles,
-      Object.entries(STATES).map(([state, title]) => h('div', {'data-state': state}, h('dt', null, title), h('dd', null, figure(queue[state])))),
-      h('div', null, h('dt', null, 'Oldest'), h('dd', null, oldest(queue))));
+      Object.entries(STATES).map(([state, title]) => h('div', {'data-state': state}, term(title, figure(queue[state])))),
+      tile('Oldest', oldest(queue)));
     await update(queue);
   };
   const update = TABS[tab][1](content, {name, signal, refresh});
@@ -42,14 +41,15 @@ export async function show(container, {parts, signal, fail}) {
 }
 
 function overviewTab(content, {name, refresh}) {
+  let latest;
   const settings = h('dl');
   const workers = new Table({
     label: 'Workers',
     key: worker => worker.member_id,
     empty: 'No workers: nobody takes messages from this queue now.',
     columns: [
-      {name: 'Client', sort: worker => worker.client_id, cell: worker => [worker.client_id, h('small', null, worker.member_id)]},
-      {name: 'Address', sort: worker => worker.client_host, cell: worker => worker.client_host.replace(/^\//, '')},
+      {name: 'Client', field: 'client_id', cell: worker => [worker.client_id, h('small', null, worker.member_id)]},
+      {name: 'Address', field: 'client_host', cell: worker => worker.client_host.replace(/^\//, '')},
     ],
   });
   const partitions = new Table({
@@ -57,19 +57,21 @@ function overviewTab(content, {name, refresh}) {
     key: each => `${each.topic}/${each.partition}`,
     empty: 'The queue reads no topic that you may see.',
     columns: [
-      {name: 'Topic', sort: each => each.topic},
-      {name: 'Partition', number: true, sort: each => each.partition},
-      ...['ready', 'in_flight', 'retrying'].map(state => ({name: STATES[state], number: true, sort: each => each[state], cell: each => figure(each[state])})),
-      {name: 'Oldest', number: true, wide: true, sort: each => each.oldest_age_ms, cell: oldest},
+      {name: 'Topic', field: 'topic'},
+      {name: 'Partition', number: true, field: 'partition'},
+      ...['ready', 'in_flight', 'retrying'].map(state => ({name: STATES[state], number: true, field: state, format: figure})),
+      {name: 'Oldest', number: true, wide: true, field: 'oldest_age_ms', cell: oldest},
     ],
   });
   content.append(
     h('div', {class: 'toolbar'},
-      h('button', {click: () => purge(name, refresh)}, 'Purge the queue'),
-      h('button', {class: 'dangerous', click: () => remove(name)}, 'Delete the queue')),
+      button('Change the settings', () => latest && change(latest, refresh)),
+      button('Purge the queue', () => purge(name, refresh), 'dangerous'),
+      button('Delete the queue', () => remove(name), 'dangerous')),
     h('h2', null, 'Settings'), settings, h('h2', null, 'Workers'), workers.element, h('h2', null, 'Partitions'), partitions.element);
   return queue => {
-    replace(settings, Object.entries(describe(queue)).map(([title, text]) => [h('dt', null, title), h('dd', null, text ?? figure(null))]));
+    latest = queue;
+    replace(settings, Object.entries(describe(queue)).map(([title, text]) => term(title, text ?? figure(null))));
     workers.update(queue.workers);
     partitions.update(queue.partitions);
   };
@@ -90,40 +92,59 @@ function describe({settings, dead_letter_topic: deadLetters}) {
   };
 }
 
-function purge(name, onPurged) {
-  openDialog({
-    title: `Purge ${name}`,
-    action: 'Purge',
-    dangerous: true,
-    content: [
-      h('p', null, 'No worker will get the messages that are in the queue now. Its dead letters stay.'),
-      costPreview(send('POST', path`queues/${name}/purge`, {query: {dry_run: true}, body: {}})),
-    ],
-    submit: async () => {
-      const result = await send('POST', path`queues/${name}/purge`, {body: {}});
-      note(`Purged ${result.purged === null ? 'all messages' : plural(result.purged + result.purged_delayed, 'message')}`);
-      await onPurged();
-    },
+const UNITS = {ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000};
+
+const TIMES = {
+  backoff_ms: 'Backoff', max_backoff_ms: 'Longest backoff', lock_ms: 'Lock', delay_ms: 'Delay', ttl_ms: 'Time to live', keep_dead_ms: 'Keep dead letters',
+};
+
+const timeText = ms => ms === null ? '' : ms < 0 ? 'forever' : exactly(ms, UNITS);
+
+function parseSetting(name, text) {
+  if (name === 'order') return text;
+  if (name === 'priority') return text === 'true';
+  if (name === 'retries' || text === '0') return Number(text);
+  return text === 'forever' ? -1 : parseUnits(text, UNITS);
+}
+
+/// Sends only what the user has changed: the other settings may be unknown, or need other permissions.
+function change({name, settings}, next) {
+  const choice = (key, choices) => select(key, settings[key] === null ? ['', ...choices] : choices, String(settings[key]));
+  const changes = values => Object.entries(values).filter(([, text]) => text)
+    .map(([key, text]) => [key, parseSetting(key, text.trim())]).filter(([key, value]) => value !== settings[key]);
+  openPlan({
+    title: `Settings of ${name}`,
+    action: 'Change',
+    content: h('div', {class: 'pair triple'},
+      field('Retries', numberInput('retries', {value: settings.retries})),
+      field('Order', choice('order', ['none', 'key'])),
+      field('Priority', choice('priority', [['false', 'off'], ['true', 'on']])),
+      Object.entries(TIMES).map(([key, label]) => field(label, input(key, {value: timeText(settings[key]), placeholder: 'unchanged'}))),
+      h('small', null, 'Write times as 500ms, 30s, 5m, 12h, 7d or forever.')),
+    request: (values, query) => send('PATCH', path`queues/${name}`, {query, body: Object.fromEntries(changes(values))}),
+    done: `Changed ${name}`,
+    next,
   });
 }
 
-async function remove(name) {
-  const preview = h('p', {role: 'status'});
-  const request = isPreview => send('DELETE', path`queues/${name}`, {query: {dry_run: isPreview}});
-  const dryRun = request(true);
-  openDialog({
-    title: `Delete ${name}`,
-    action: 'Delete',
+function purge(name, next) {
+  openPlan({
+    title: `Purge ${name}?`,
+    action: 'Purge',
     dangerous: true,
-    content: [preview, costPreview(dryRun), field('Type the name of the queue', h('input', {name: 'name', required: true, autocomplete: 'off'}))],
-    submit: async values => {
-      if (values.name !== name) throw new Error('That is not the name of the queue.');
-      await request(false);
-      note(`Deleted ${name}`);
-      location.hash = '#/queues';
-    },
+    content: paragraph('No worker will get the messages that are in the queue now. Its dead letters stay.'),
+    request: (_, query) => send('POST', path`queues/${name}/purge`, {query, body: {}}),
+    done: result => `Purged ${result.purged === null ? 'all messages' : plural(result.purged + result.purged_delayed, 'message')}`,
+    next,
   });
-  replace(preview, await dryRun.then(
-    ({deleted_topics: topics}) => topics.length ? `This deletes ${topics.join(' and ')} with all messages and views.` : 'Its topics stay.',
-    () => ''));
+}
+
+function remove(name) {
+  openPlan({
+    ...deletion(name),
+    confirmWith: name,
+    request: (_, query) => send('DELETE', path`queues/${name}`, {query}),
+    describe: ({deleted_topics: topics}) => paragraph(topics.length ? `This deletes ${topics.join(' and ')} with all messages and views.` : 'Its topics stay.'),
+    next: '#/queues',
+  });
 }

@@ -1,17 +1,17 @@
 // The queues, with their messages by state.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, button, heading, anchor, badge} from './dom.js';
 import {get, send} from './api.js';
-import {PAGE_ROWS, Table} from './table.js';
+import {PAGE_ROWS, Table, searchField, matches} from './table.js';
 import {count, duration} from './format.js';
-import {openDialog, field, select} from './dialog.js';
+import {openDialog, field, select, numberInput, checkbox, nameField} from './dialog.js';
 import {note} from './note.js';
 
 /// The states of messages, by their fields.
 export const STATES = {ready: 'Ready', in_flight: 'In flight', retrying: 'Retrying', delayed: 'Delayed', dead: 'Dead'};
 
 export async function show(container, {signal, fail}) {
-  const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name'});
+  const search = searchField('Filter by name');
   const missing = h('div', {class: 'error', role: 'alert'});
   let queues = [];
   const table = new Table({
@@ -19,19 +19,19 @@ export async function show(container, {signal, fail}) {
     key: queue => queue.name,
     empty: 'No queues. Create one, or read a topic as a member of a share group.',
     columns: [
-      {name: 'Queue', sort: queue => queue.name, cell: queue => [
-        h('a', {href: queueLink(queue.name)}, queue.name), ' ', queue.stalls.length > 0 && h('span', {class: 'badge bad'}, 'held up'),
+      {name: 'Queue', field: 'name', cell: queue => [
+        anchor(queueLink(queue.name), queue.name), ' ', queue.stalls.length > 0 && badge('held up', 'bad'),
         lossBadge(queue.deleted_unread)]},
       ...Object.entries(STATES).map(([state, name]) =>
-        ({name, number: true, wide: state === 'retrying' || state === 'delayed', sort: queue => queue[state], cell: queue => figure(queue[state])})),
-      {name: 'Oldest', number: true, sort: queue => queue.oldest_age_ms, cell: oldest},
-      {name: 'Workers', number: true, wide: true, sort: queue => queue.worker_count, format: figure},
+        ({name, number: true, wide: state === 'retrying' || state === 'delayed', field: state, format: figure})),
+      {name: 'Oldest', number: true, field: 'oldest_age_ms', cell: oldest},
+      {name: 'Workers', number: true, wide: true, field: 'worker_count', format: figure},
     ],
   });
-  const update = () => table.update(queues.filter(queue => queue.name.toLowerCase().includes(search.value.trim().toLowerCase())));
+  const update = () => table.update(queues.filter(queue => matches(queue.name, search)));
   search.addEventListener('input', update);
   container.append(
-    h('div', {class: 'title'}, h('h1', null, 'Queues'), h('button', {class: 'primary', click: createQueue}, 'Create a queue')),
+    heading('Queues', button('Create a queue', createQueue, 'primary')),
     missing, h('div', {class: 'filters'}, search), table.element);
   const load = async selection => {
     const listing = await get('queues', selection, signal);
@@ -60,7 +60,7 @@ export function oldest(counts) {
 }
 
 /// Nothing unless messages were deleted before their group had read them.
-export const lossBadge = messages => messages > 0 && h('span', {class: 'badge bad'}, `${count(messages)} deleted unread`);
+export const lossBadge = messages => messages > 0 && badge(`${count(messages)} deleted unread`, 'bad');
 
 /// What holds a share group up, and what to do.
 export function stallList(stalls) {
@@ -70,18 +70,17 @@ export function stallList(stalls) {
 }
 
 function createQueue() {
-  const number = (name, attributes) => h('input', {name, type: 'number', ...attributes});
   openDialog({
     title: 'Create a queue',
     action: 'Create',
     content: [
-      field('Name', h('input', {name: 'name', required: true, maxlength: 249, autocomplete: 'off', autofocus: true}), 'Letters, digits, dots, - and _'),
-      field('Retries', number('retries', {min: 1, placeholder: 'default'}), 'After the first delivery. Then a message becomes a dead letter'),
-      field('Seconds before the first retry', number('backoff', {min: 0, step: 'any', placeholder: '1'}), 'The pause doubles with each retry'),
+      nameField(),
+      field('Retries', numberInput('retries', {min: 1, placeholder: 'default'}), 'After the first delivery. Then a message becomes a dead letter'),
+      field('Seconds before the first retry', numberInput('backoff', {min: 0, step: 'any', placeholder: '1'}), 'The pause doubles with each retry'),
       field('Order', select('order', [['none', 'any'], ['key', 'one message of a key at a time']])),
       field('Deliver messages for', select('ttl', [['', 'ever'], [60_000, 'a minute'], [3_600_000, 'an hour'], [86_400_000, 'a day'], [604_800_000, 'a week']])),
-      field('Partitions', number('partitions', {min: 1, placeholder: 'default'})),
-      h('label', null, h('input', {name: 'priority', type: 'checkbox'}), ' Messages with a higher number in the header priority come first'),
+      field('Partitions', numberInput('partitions', {min: 1, placeholder: 'default'})),
+      checkbox('priority', 'Messages with a higher number in the header priority come first'),
     ],
     submit: async values => {
       const given = (text, factor = 1) => text === '' ? null : Math.round(Number(text) * factor);

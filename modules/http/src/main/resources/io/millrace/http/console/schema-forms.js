@@ -1,11 +1,12 @@
-// The dialogs that register a schema and change the compatibility of a subject.
+// The dialogs that register and delete a schema, and change the compatibility of a subject.
 
-import {h, replace} from './dom.js';
+import {h, replace, paragraph} from './dom.js';
 import {path, send} from './api.js';
 import {prettyJson} from './format.js';
-import {field, openDialog} from './dialog.js';
+import {field, openDialog, select, input, deletion} from './dialog.js';
 import {note} from './note.js';
-import {problemText} from './problem.js';
+import {errorBox} from './problem.js';
+import {valuesOf} from './modal.js';
 
 const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];
 
@@ -14,21 +15,20 @@ export function register(subject, schema, onRegistered) {
   text.value = schema ? prettyJson(schema.schema) : '';
   const result = h('div', {role: 'status'});
   const body = values => ({schema: values.schema, schemaType: values.type, references: schema?.references});
-  const dialog = openDialog({
+  openDialog({
     title: schema ? `New version of ${subject}` : 'Register a schema',
     action: 'Register',
     content: [
-      schema ? null : field('Subject', h('input', {name: 'subject', required: true, placeholder: 'orders-value', autocomplete: 'off', autofocus: true})),
-      field('Type', h('select', {name: 'type'}, ['AVRO', 'PROTOBUF', 'JSON'].map(type =>
-        h('option', {value: type, selected: type === (schema?.schemaType || 'AVRO')}, type)))),
+      schema ? null : field('Subject', input('subject', {required: true, placeholder: 'orders-value', autofocus: true})),
+      field('Type', select('type', ['AVRO', 'PROTOBUF', 'JSON'], schema?.schemaType)),
       field('Schema', text),
       schema && h('button', {click: async () => {
         try {
           const answer = await send('POST', path`/compatibility/subjects/${subject}/versions/latest`,
-            {query: {verbose: true}, body: body(Object.fromEntries(new FormData(dialog.querySelector('form'))))});
+            {query: {verbose: true}, body: body(valuesOf(text.form))});
           replace(result, answer.is_compatible ? 'It is compatible.' : h('div', {class: 'error'}, 'It is not compatible. ', (answer.messages || []).join(' ')));
         } catch (problem) {
-          replace(result, h('div', {class: 'error'}, problemText(problem)));
+          replace(result, errorBox(problem));
         }
       }}, 'Check whether it is compatible'),
       result,
@@ -42,14 +42,25 @@ export function register(subject, schema, onRegistered) {
   });
 }
 
-export function setLevel(subject, level, onChanged) {
+export function setLevel(subject, level, next) {
   openDialog({
     title: `Compatibility of ${subject}`,
     action: 'Change',
-    content: field('New versions have to be', h('select', {name: 'level'}, LEVELS.map(one => h('option', {value: one, selected: one === level}, one)))),
-    submit: async values => {
-      await send('PUT', path`/config/${subject}`, {body: {compatibility: values.level}});
-      await onChanged();
-    },
+    content: field('New versions have to be', select('level', LEVELS, level)),
+    submit: values => send('PUT', path`/config/${subject}`, {body: {compatibility: values.level}}),
+    next,
+  });
+}
+
+/// The registry has no dry run, so the dialog shows the `users` of the version.
+export function removeSchema({subject, version}, users) {
+  openDialog({
+    ...deletion(`a schema of ${subject}`),
+    content: [
+      field('Delete', select('version', [[version, `version ${version}`], ['', 'all versions']])),
+      paragraph('Messages can still be read with a deleted schema. Producers that look it up fail, or register it again.'), users,
+    ],
+    submit: values => send('DELETE', path`/subjects/${subject}` + (values.version && `/versions/${version}`)),
+    next: '#/schemas',
   });
 }

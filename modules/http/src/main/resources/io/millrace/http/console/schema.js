@@ -1,13 +1,13 @@
 // One subject: its versions, the difference between them, and what uses them.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, button, term, anchor, summaryLine} from './dom.js';
 import {get, getIfAllowed, path} from './api.js';
 import {prettyJson} from './format.js';
 import {copyButton} from './command.js';
 import {difference} from './diff.js';
 import {groupName} from './groups.js';
 import {link} from './topics.js';
-import {register, setLevel} from './schema-forms.js';
+import {register, setLevel, removeSchema} from './schema-forms.js';
 import {referencesOf, subjectLink, topicNames, topicOf, typeOf} from './schemas.js';
 
 /// Each takes a request. Further ones are only counted.
@@ -17,7 +17,7 @@ export async function show(container, {parts, query, signal, fail}) {
   const subject = parts[1];
   const content = h('div', {class: 'content'});
   const users = h('div', {class: 'users'});
-  container.append(h('p', {class: 'path'}, h('a', {href: '#/schemas'}, 'Schemas')), h('h1', null, subject), content, users);
+  container.append(h('p', {class: 'path'}, anchor('#/schemas', 'Schemas')), h('h1', null, subject), content, users);
   const load = version => get(path`/subjects/${subject}/versions/${version}`, {}, signal);
   const refresh = async () => {
     const versions = await get(path`/subjects/${subject}/versions`, {}, signal);
@@ -31,8 +31,9 @@ export async function show(container, {parts, query, signal, fail}) {
       h('dl', null, entry('Type', [typeOf(schema)]), entry('Id', [schema.id]), entry('Compatibility', [config.compatibilityLevel]),
         entry('Refers to', referencesOf(schema).map(versionLink))),
       h('div', {class: 'toolbar'}, versions.length > 1 && comparisons(subject, version, versions, other?.version),
-        h('button', {click: () => register(subject, schema, refresh)}, 'New version'),
-        h('button', {click: () => setLevel(subject, config.compatibilityLevel, refresh)}, 'Change the compatibility'),
+        button('New version', () => register(subject, schema, refresh)),
+        button('Change the compatibility', () => setLevel(subject, config.compatibilityLevel, refresh)),
+        button('Delete the schema', () => removeSchema(schema, users.cloneNode(true)), 'dangerous'),
         copyButton(schema.schema)),
       other ? changes([other, schema].sort((a, b) => a.version - b.version)) : h('pre', {tabindex: 0}, prettyJson(schema.schema)));
     replace(users, h('h2', null, 'Used by'), await usersOf(schema, signal));
@@ -41,11 +42,11 @@ export async function show(container, {parts, query, signal, fail}) {
 }
 
 function entry(title, values) {
-  return values.length > 0 && [h('dt', null, title), h('dd', null, values.map(value => h('div', null, value)))];
+  return values.length > 0 && term(title, values.map(value => h('div', null, value)));
 }
 
 function versionLink({subject, version}) {
-  return [h('a', {href: subjectLink(subject, {version})}, subject), version > 0 && `, version ${version}`];
+  return [anchor(subjectLink(subject, {version}), subject), version > 0 && `, version ${version}`];
 }
 
 function comparisons(subject, version, versions, compared) {
@@ -55,7 +56,7 @@ function comparisons(subject, version, versions, compared) {
 }
 
 function changes([older, newer]) {
-  return [h('p', {class: 'summary'}, `From version ${older.version} to version ${newer.version}:`), difference(fullText(older), fullText(newer))];
+  return [summaryLine(`From version ${older.version} to version ${newer.version}:`), difference(fullText(older), fullText(newer))];
 }
 
 /// Versions can differ in more than their schema.
@@ -74,10 +75,10 @@ async function usersOf({subject, version, id}, signal) {
   const groups = topic ? (await get(path`topics/${topic}/consumers`, {}, signal)).groups : [];
   const visible = (await Promise.all(ids.slice(0, MAX_REFERRERS).map(versionsOf))).filter(versions => versions.length);
   const entries = [
-    entry('Topic', topic ? [h('a', {href: link(topic)}, topic)] : []),
+    entry('Topic', topic ? [anchor(link(topic), topic)] : []),
     entry('Its consumers', groups.filter(group => !group.internal).map(groupName)),
     entry('Schemas', [...visible.flat().map(versionLink), ids.length > visible.length && `${ids.length - visible.length} not shown`].filter(Boolean)),
     entry('Same schema', same.filter(one => one.subject !== subject).map(versionLink)),
   ];
-  return entries.some(Boolean) ? h('dl', null, entries) : h('p', {class: 'summary'}, 'No topic has the name of this subject, and no schema refers to this version.');
+  return entries.some(Boolean) ? h('dl', null, entries) : summaryLine('No topic has the name of this subject, and no schema refers to this version.');
 }

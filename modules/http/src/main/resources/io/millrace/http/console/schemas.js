@@ -1,10 +1,10 @@
 // The subjects of the schema registry, with their type and what uses them.
 
-import {h, every} from './dom.js';
+import {h, every, button, heading, anchor, badge} from './dom.js';
 import {get} from './api.js';
-import {Table} from './table.js';
+import {Table, searchField, matches} from './table.js';
 import {plural} from './format.js';
-import {link} from './topics.js';
+import {link, listTopics} from './topics.js';
 import {register} from './schema-forms.js';
 
 const TYPES = {AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema'};
@@ -13,13 +13,13 @@ const TYPES = {AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema'};
 const PAGE = 512;
 
 export async function show(container, {signal, fail}) {
-  const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name'});
+  const search = searchField('Filter by name');
   let schemas = [];
   let topics = new Set();
   let referrers = new Map();
   const users = ({subject}) => {
     const topic = topicOf(subject, topics);
-    return [topic && ['topic ', h('a', {href: link(topic)}, topic)],
+    return [topic && ['topic ', anchor(link(topic), topic)],
       referrers.has(subject) && [topic && ', ', plural(referrers.get(subject), 'schema')]];
   };
   const table = new Table({
@@ -27,17 +27,17 @@ export async function show(container, {signal, fail}) {
     key: schema => schema.subject,
     empty: 'No schemas. Clients register them, usually as TOPIC-value and TOPIC-key.',
     columns: [
-      {name: 'Subject', sort: schema => schema.subject, cell: schema => h('a', {href: subjectLink(schema.subject)}, schema.subject)},
-      {name: 'Type', sort: typeOf, cell: schema => h('span', {class: 'badge'}, typeOf(schema))},
-      {name: 'Version', number: true, sort: schema => schema.version},
-      {name: 'Id', number: true, wide: true, sort: schema => schema.id},
+      {name: 'Subject', field: 'subject', cell: schema => anchor(subjectLink(schema.subject), schema.subject)},
+      {name: 'Type', sort: typeOf, cell: schema => badge(typeOf(schema))},
+      {name: 'Version', number: true, field: 'version'},
+      {name: 'Id', number: true, wide: true, field: 'id'},
       {name: 'Used by', cell: users},
     ],
   });
-  const update = () => table.update(schemas.filter(schema => schema.subject.toLowerCase().includes(search.value.trim().toLowerCase())));
+  const update = () => table.update(schemas.filter(schema => matches(schema.subject, search)));
   search.addEventListener('input', update);
-  container.append(h('div', {class: 'title'}, h('h1', null, 'Schemas'),
-    h('button', {class: 'primary', click: () => register('', null, subject => { location.hash = subjectLink(subject); })}, 'Register a schema')),
+  container.append(heading('Schemas',
+    button('Register a schema', () => register('', null, subject => { location.hash = subjectLink(subject); }), 'primary')),
   h('div', {class: 'filters'}, search), table.element);
   await every(30, signal, async () => {
     [schemas, topics] = await Promise.all([latestVersions(signal), topicNames(signal)]);
@@ -71,7 +71,7 @@ export function typeOf({schemaType = 'AVRO'}) {
 }
 
 export async function topicNames(signal) {
-  return new Set((await get('topics', {sizes: false}, signal)).topics.map(topic => topic.name));
+  return new Set((await listTopics(signal)).map(topic => topic.name));
 }
 
 /// The topic of a subject, which clients name TOPIC-key, TOPIC-value or TOPIC-full.RecordName; null if it has none.

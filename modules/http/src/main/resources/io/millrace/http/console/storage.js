@@ -1,40 +1,42 @@
 // What is on the disks and in the object store, and the verification of the store.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, tile, heading, anchor, summaryLine, badge} from './dom.js';
 import {get, send} from './api.js';
-import {backupButtons} from './backups.js';
+import {flush, restore} from './backups.js';
 import {Table} from './table.js';
 import {bytes, count, duration, plural} from './format.js';
 import {command} from './command.js';
-import {problemText} from './problem.js';
+import {taskButton} from './problem.js';
 
 const MAX_FINDINGS = 1000;
 
 export async function show(container, {signal, fail}) {
   const summary = h('div');
   const verification = h('div', {role: 'status'});
-  const button = h('button', {hidden: true, click: () => verify(button, verification, signal)}, 'Verify the store');
-  const buttons = [...backupButtons(verification, signal), button];
-  const size = (name, field) => ({name, number: true, sort: topic => topic[field], cell: topic => bytes(topic[field])});
+  const task = (text, work) => taskButton(text, verification, () => work(verification, signal));
+  const writing = [task('Flush', flush), task('Restore a topic', restore)];
+  const actions = h('div', {class: 'actions', hidden: true}, writing, task('Verify the store', verify));
+  const size = (name, field) => ({name, number: true, field, format: bytes});
   const table = new Table({
     label: 'Storage by topic',
     key: topic => topic.name,
     empty: 'No topics.',
     columns: [
-      {name: 'Topic', sort: topic => topic.name, cell: topic => h('a', {href: `#/topics/${encodeURIComponent(topic.name)}`}, topic.name)},
-      {name: 'Tiering', sort: topic => topic.tiering},
+      {name: 'Topic', field: 'name', cell: topic => anchor(`#/topics/${encodeURIComponent(topic.name)}`, topic.name)},
+      {name: 'Tiering', field: 'tiering'},
       size('Local', 'local_bytes'),
       size('In the store', 'remote_bytes'),
-      {name: 'Objects', number: true, wide: true, sort: topic => topic.objects, format: count},
-      {name: 'To upload', number: true, wide: true, sort: topic => topic.pending_messages, format: count},
-      {name: 'Waiting', number: true, wide: true, sort: topic => topic.upload_lag_ms,
+      {name: 'Objects', number: true, wide: true, field: 'objects', format: count},
+      {name: 'To upload', number: true, wide: true, field: 'pending_messages', format: count},
+      {name: 'Waiting', number: true, wide: true, field: 'upload_lag_ms',
         cell: topic => topic.upload_lag_ms < 1000 ? '–' : duration(topic.upload_lag_ms / 1000)},
     ],
   });
-  container.append(h('div', {class: 'title'}, h('h1', null, 'Storage'), h('div', {class: 'actions'}, buttons)), summary, verification, table.element);
+  container.append(heading('Storage', actions), summary, verification, table.element);
   await every(5, signal, async () => {
     const status = await get('storage', {}, signal);
-    for (const each of buttons) each.hidden = status.location === null || (status.read_only && each !== button);
+    actions.hidden = status.location === null;
+    for (const each of writing) each.hidden = status.read_only;
     replace(summary, problems(status), status.location === null ? withoutStore() : facts(status));
     table.update(status.topics);
   }, fail);
@@ -49,14 +51,13 @@ function problems(status) {
 }
 
 function withoutStore() {
-  return h('p', {class: 'summary'}, 'There is no object store. To use one: ', command('millrace start --object-store s3://BUCKET/PREFIX'));
+  return summaryLine('There is no object store. To use one: ', command('millrace start --object-store s3://BUCKET/PREFIX'));
 }
 
 function facts(status) {
-  const tile = (name, value) => h('div', null, h('dt', null, name), h('dd', null, value));
   const dollars = status.storage_dollars_per_month + status.request_dollars_per_month;
   return [
-    h('p', {class: 'summary'}, status.location, status.read_only && ', read-only'),
+    summaryLine(status.location, status.read_only && ', read-only'),
     h('dl', {class: 'tiles'},
       tile('In the store', bytes(status.remote_bytes)),
       tile("On the leaders' disks", bytes(status.topics.reduce((sum, topic) => sum + topic.local_bytes, 0))),
@@ -65,30 +66,23 @@ function facts(status) {
   ];
 }
 
-async function verify(button, place, signal) {
-  const progress = h('p', {class: 'summary'}, 'Verifying…');
+async function verify(place, signal) {
+  const progress = summaryLine('Verifying…');
   const findings = h('div');
   const counts = {missing: 0, corrupt: 0, orphaned: 0};
   let objects = 0;
   let after = '';
-  button.disabled = true;
   place.replaceChildren(progress, findings);
-  try {
-    do {
-      const step = await send('POST', 'storage/verify', {body: {after}, signal});
-      objects += step.objects;
-      after = step.next;
-      for (const finding of step.findings) {
-        if (++counts[finding.kind] > MAX_FINDINGS) continue;
-        findings.append(h('p', null,
-          h('span', {class: finding.kind === 'orphaned' ? 'badge' : 'badge bad'}, finding.kind), h('code', null, finding.key), ' ', finding.detail));
-      }
-      progress.textContent = `Checked ${plural(objects, 'object')}${after ? ' so far' : ''}: `
-        + Object.entries(counts).map(([kind, number]) => `${count(number)} ${kind}`).join(', ');
-    } while (after);
-  } catch (error) {
-    if (!signal.aborted) place.append(h('div', {class: 'error', role: 'alert'}, problemText(error)));
-  } finally {
-    button.disabled = false;
-  }
+  do {
+    const step = await send('POST', 'storage/verify', {body: {after}, signal});
+    objects += step.objects;
+    after = step.next;
+    for (const finding of step.findings) {
+      if (++counts[finding.kind] > MAX_FINDINGS) continue;
+      findings.append(h('p', null,
+        badge(finding.kind, finding.kind === 'orphaned' ? '' : 'bad'), h('code', null, finding.key), ' ', finding.detail));
+    }
+    progress.textContent = `Checked ${plural(objects, 'object')}${after ? ' so far' : ''}: `
+      + Object.entries(counts).map(([kind, number]) => `${count(number)} ${kind}`).join(', ');
+  } while (after);
 }

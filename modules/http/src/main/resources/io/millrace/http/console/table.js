@@ -1,19 +1,20 @@
 // A table whose rows keep their elements when the data changes, so that focus, selection and scrolling stay.
 
-import {h} from './dom.js';
+import {h, button} from './dom.js';
 import {count} from './format.js';
 
 /// A browser takes seconds to lay out thousands of rows.
 export const PAGE_ROWS = 100;
 
 /// @param columns [{name, cell: row => text or element, sort: row => number or text, number: true, wide: true}];
+///                `field: 'lag'` is short for `sort: row => row.lag`;
 ///                without `cell`, a column shows the value of `sort`, through `format` if it has that;
 ///                `wide` ones are left out on a phone. There, the first column has a line of its own, unless it is a number
 /// @param key     row => text that identifies it
 /// @param onTurn  called when the user has turned the page or changed the order, so that other rows are `visible`
 export class Table {
   constructor({columns, key, empty, label, sortBy = 0, descending = false, onTurn = () => {}}) {
-    this.columns = columns;
+    this.columns = columns.map(column => column.field ? {...column, sort: row => row[column.field]} : column);
     this.key = key;
     this.sortBy = sortBy;
     this.descending = descending;
@@ -21,13 +22,13 @@ export class Table {
     this.visible = [];
     this.page = 0;
     this.onTurn = onTurn;
-    this.previous = h('button', {class: 'small', click: () => this.turnTo(this.page - 1)}, 'Previous');
-    this.next = h('button', {class: 'small', click: () => this.turnTo(this.page + 1)}, 'Next');
+    this.previous = button('Previous', () => this.turnTo(this.page - 1), 'small');
+    this.next = button('Next', () => this.turnTo(this.page + 1), 'small');
     this.range = h('span', {role: 'status'});
     this.pager = h('div', {class: 'pager'}, this.previous, this.range, this.next);
     this.elements = new Map();
-    this.headers = columns.map((column, i) => h('th', {scope: 'col', class: classes(column)},
-      column.sort ? h('button', {class: 'sort', click: () => this.sort(i)}, column.name) : column.name));
+    this.headers = this.columns.map((column, i) => h('th', {scope: 'col', class: classes(column)},
+      column.sort ? button(column.name, () => this.sort(i), 'sort') : column.name));
     this.body = h('tbody');
     this.empty = h('p', {class: 'empty', hidden: true}, empty);
     this.element = h('div', {class: columns[0].number ? 'table' : 'table stacked'},
@@ -91,6 +92,10 @@ export class Table {
     return [...this.rows].sort((a, b) => sign * compare(sort(a), sort(b)));
   }
 }
+
+/// The field above a table that filters its rows.
+export const searchField = (label, value) => h('input', {type: 'search', placeholder: label, 'aria-label': label, value});
+export const matches = (text, search) => text.toLowerCase().includes(search.value.trim().toLowerCase());
 
 function cellOf({cell, sort, format = value => value}, row) {
   return cell ? cell(row) : format(sort(row));

@@ -1,10 +1,10 @@
 // The topics, with size and traffic.
 
-import {h, every} from './dom.js';
+import {h, every, button, heading, anchor, badge} from './dom.js';
 import {get, send} from './api.js';
-import {Table} from './table.js';
+import {Table, searchField, matches} from './table.js';
 import {bytes, count} from './format.js';
-import {openDialog, field, select} from './dialog.js';
+import {openDialog, field, select, numberInput, nameField} from './dialog.js';
 import {note} from './note.js';
 import {topicRates} from './metrics.js';
 
@@ -15,12 +15,12 @@ const MAX_MEASURED_PARTITIONS = 20_000;
 const NAMES_PER_REQUEST = 25;
 
 export async function show(container, {query, signal, fail}) {
-  const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name', value: query.get('name') || ''});
+  const search = searchField('Filter by name', query.get('name'));
   const internal = h('input', {type: 'checkbox'});
   let topics = [];
   let rates = null;
   const sizes = new Map();
-  const isLarge = () => topics.reduce((sum, topic) => sum + topic.num_partitions, 0) > MAX_MEASURED_PARTITIONS;
+  const isLarge = () => countPartitions(topics) > MAX_MEASURED_PARTITIONS;
   const hint = h('p', {class: 'summary', hidden: true}, 'Sizes are read page by page, so sorting by size covers the pages that you have seen.');
   const table = new Table({
     label: 'Topics',
@@ -28,17 +28,16 @@ export async function show(container, {query, signal, fail}) {
     onTurn: () => measurePage().then(() => fail(null, sizes), error => signal.aborted || fail(error, sizes)),
     empty: 'No topics. Create one, or write a message to one with a client.',
     columns: [
-      {name: 'Name', sort: topic => topic.name, cell: topic => [h('a', {href: link(topic.name)}, topic.name), ' ', state(topic)]},
-      {name: 'Partitions', number: true, sort: topic => topic.num_partitions, format: count},
-      {name: 'Replicas', number: true, wide: true, sort: topic => topic.replication_factor, format: count},
-      {name: 'Size', number: true, sort: topic => sizes.get(topic.name), cell: topic => bytes(sizes.get(topic.name))},
+      {name: 'Name', field: 'name', cell: topic => [anchor(link(topic.name), topic.name), ' ', state(topic)]},
+      {name: 'Partitions', number: true, field: 'num_partitions', format: count},
+      {name: 'Replicas', number: true, wide: true, field: 'replication_factor', format: count},
+      {name: 'Size', number: true, sort: topic => sizes.get(topic.name), format: bytes},
       {name: 'In', number: true, sort: topic => rates?.[topic.name]?.in ?? 0, cell: topic => perSecond(rates, topic.name, 'in')},
       {name: 'Out', number: true, wide: true, sort: topic => rates?.[topic.name]?.out ?? 0, cell: topic => perSecond(rates, topic.name, 'out')},
     ],
   });
   const update = () => {
-    const wanted = search.value.trim().toLowerCase();
-    table.update(topics.filter(topic => topic.name.toLowerCase().includes(wanted) && (internal.checked || !isInternal(topic))));
+    table.update(topics.filter(topic => matches(topic.name, search) && (internal.checked || !isInternal(topic))));
   };
   const measure = async selection => {
     for (const topic of (await get('topics', selection, signal)).topics) sizes.set(topic.name, topic.size_bytes);
@@ -51,11 +50,11 @@ export async function show(container, {query, signal, fail}) {
   };
   for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
   container.append(
-    h('div', {class: 'title'}, h('h1', null, 'Topics'), h('button', {class: 'primary', click: createTopic}, 'Create a topic')),
+    heading('Topics', button('Create a topic', createTopic, 'primary')),
     h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal topics')),
     table.element, hint);
   await every(5, signal, async () => {
-    [topics, rates] = await Promise.all([get('topics', {sizes: false}, signal).then(all => all.topics), topicRates(signal)]);
+    [topics, rates] = await Promise.all([listTopics(signal), topicRates(signal)]);
     hint.hidden = !isLarge();
     if (!isLarge()) await measure({});
     update();
@@ -63,12 +62,15 @@ export async function show(container, {query, signal, fail}) {
   }, fail);
 }
 
+export const listTopics = async signal => (await get('topics', {sizes: false}, signal)).topics;
+export const countPartitions = topics => topics.reduce((sum, topic) => sum + topic.num_partitions, 0);
+
 export function link(topic, page = '') {
   return `#/topics/${encodeURIComponent(topic)}${page && '/' + page}`;
 }
 
 /// Kafka's clients take the topic of the schema registry for an ordinary topic.
-function isInternal(topic) {
+export function isInternal(topic) {
   return topic.internal || topic.name === '_schemas';
 }
 
@@ -77,8 +79,8 @@ function perSecond(rates, topic, direction) {
 }
 
 function state(topic) {
-  if (topic.offline_partitions > 0) return h('span', {class: 'badge bad'}, `${count(topic.offline_partitions)} offline`);
-  if (topic.under_replicated_partitions > 0) return h('span', {class: 'badge warn'}, `${count(topic.under_replicated_partitions)} not in sync`);
+  if (topic.offline_partitions > 0) return badge(`${count(topic.offline_partitions)} offline`, 'bad');
+  if (topic.under_replicated_partitions > 0) return badge(`${count(topic.under_replicated_partitions)} not in sync`, 'warn');
   return null;
 }
 
@@ -87,9 +89,9 @@ function createTopic() {
     title: 'Create a topic',
     action: 'Create',
     content: [
-      field('Name', h('input', {name: 'name', required: true, maxlength: 249, autocomplete: 'off', autofocus: true}), 'Letters, digits, dots, - and _'),
-      field('Partitions', h('input', {name: 'partitions', type: 'number', min: 1, placeholder: 'default'})),
-      field('Replicas of each partition', h('input', {name: 'replicas', type: 'number', min: 1, placeholder: 'default'})),
+      nameField(),
+      field('Partitions', numberInput('partitions', {min: 1, placeholder: 'default'})),
+      field('Replicas of each partition', numberInput('replicas', {min: 1, placeholder: 'default'})),
       field('Keep messages for', select('retention', [
         ['', 'the default time'], ['3600000', 'an hour'], ['86400000', 'a day'],
         ['604800000', 'a week'], ['2592000000', '30 days'], ['-1', 'ever']])),

@@ -1,6 +1,6 @@
 // The transactional producers, with their latest transaction.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, paragraph, anchor, badge} from './dom.js';
 import {get} from './api.js';
 import {Table} from './table.js';
 import {count, duration} from './format.js';
@@ -16,23 +16,23 @@ export async function show(container, {signal, fail}) {
     sortBy: 2,
     descending: true,
     columns: [
-      {name: 'Transactional id', sort: transaction => transaction.transactional_id},
-      {name: 'State', sort: transaction => transaction.state, cell: ({state, age_ms: age}) =>
-        h('span', {class: age === null ? 'badge' : 'badge good'}, state.replaceAll('_', ' '))},
-      {name: 'Open for', number: true, sort: transaction => transaction.age_ms, cell: ({age_ms: age}) => age !== null && duration(age / 1000)},
-      {name: 'Timeout', number: true, wide: true, sort: transaction => transaction.timeout_ms, cell: transaction => duration(transaction.timeout_ms / 1000)},
+      {name: 'Transactional id', field: 'transactional_id'},
+      {name: 'State', field: 'state', cell: ({state, age_ms: age}) =>
+        badge(state.replaceAll('_', ' '), age === null ? '' : 'good')},
+      {name: 'Open for', number: true, field: 'age_ms', cell: ({age_ms: age}) => age !== null && duration(age / 1000)},
+      {name: 'Timeout', number: true, wide: true, field: 'timeout_ms', cell: transaction => duration(transaction.timeout_ms / 1000)},
       {name: 'Writes to', cell: transaction => Object.entries(transaction.partitions).map(([topic, numbers]) =>
-        h('div', null, h('a', {href: link(topic)}, topic), `: ${numbers.join(', ')}`))},
-      {name: 'Coordinator', number: true, wide: true, sort: transaction => transaction.coordinator, cell: transaction => `node ${transaction.coordinator}`},
+        h('div', null, anchor(link(topic), topic), `: ${numbers.join(', ')}`))},
+      {name: 'Coordinator', number: true, wide: true, field: 'coordinator', cell: transaction => `node ${transaction.coordinator}`},
     ],
   });
   container.append(h('h1', null, 'Transactions'), missing, table.element, h('h2', null, 'If consumers wait'),
-    h('p', null, 'Consumers of committed messages stop before an open transaction. This aborts it, and shuts its producer out: ', command('millrace txn fence ID')),
-    h('p', null, 'This finds transactions that no coordinator knows: ', command('millrace txn hanging')));
+    paragraph('Consumers of committed messages stop before an open transaction. This aborts it, and shuts its producer out: ', command('millrace txn fence ID')),
+    paragraph('This finds transactions that no coordinator knows: ', command('millrace txn hanging')));
   await every(5, signal, async () => {
     const {transactions, omitted, silent_nodes: silent} = await get('transactions', {}, signal);
-    replace(missing, silent.map(node => h('p', null, `Node ${node} does not list its transactions, so some may be missing.`)),
-      omitted > 0 && h('p', null, `${count(omitted)} more are not shown. `, command('This lists all: millrace txn list')));
+    replace(missing, silent.map(node => paragraph(`Node ${node} does not list its transactions, so some may be missing.`)),
+      omitted > 0 && paragraph(`${count(omitted)} more are not shown. `, command('This lists all: millrace txn list')));
     table.update(transactions);
   }, fail);
 }

@@ -1,10 +1,11 @@
 // The users that log in with a password, and the permissions of all clients.
 
-import {h, every, replace} from './dom.js';
+import {h, every, replace, paragraph, button, heading, summaryLine, badge} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
-import {field, openDialog, select} from './dialog.js';
+import {field, openDialog, select, input, checkbox, deletion} from './dialog.js';
 import {note} from './note.js';
+import {words} from './format.js';
 
 const OPERATIONS = {
   topic: ['all', 'read', 'write', 'create', 'delete', 'alter', 'describe', 'describe_configs', 'alter_configs'],
@@ -21,7 +22,7 @@ export async function show(container, {signal, fail}) {
     key: user => user.name,
     empty: 'No users with a password.',
     columns: [
-      {name: 'Name', sort: user => user.name},
+      {name: 'Name', field: 'name'},
       {name: 'Logs in with', wide: true, cell: user => user.mechanisms.join(', ')},
       {name: '', cell: user => [
         h('button', {class: 'small', 'aria-label': `Password of ${user.name}`, click: () => setPassword(user.name, refresh)}, 'Password'), ' ',
@@ -33,16 +34,16 @@ export async function show(container, {signal, fail}) {
     key: acl => JSON.stringify(acl),
     empty: 'No permissions are set.',
     columns: [
-      {name: 'Who', sort: acl => acl.principal},
-      {name: '', cell: acl => h('span', {class: acl.permission === 'allow' ? 'badge good' : 'badge bad'}, acl.permission === 'allow' ? 'may' : 'may not')},
-      {name: 'What', sort: acl => acl.operation, cell: acl => acl.operation.replaceAll('_', ' ')},
+      {name: 'Who', field: 'principal'},
+      {name: '', cell: acl => badge(acl.permission === 'allow' ? 'may' : 'may not', acl.permission === 'allow' ? 'good' : 'bad')},
+      {name: 'What', field: 'operation', format: words},
       {name: 'Where', sort: acl => acl.resource_type + acl.resource_name, cell: acl => [
-        acl.resource_type.replaceAll('_', ' '), ' ', acl.resource_type !== 'cluster' && h('code', null, acl.resource_name + (acl.pattern_type === 'prefixed' ? '*' : ''))]},
+        words(acl.resource_type), ' ', acl.resource_type !== 'cluster' && h('code', null, acl.resource_name + (acl.pattern_type === 'prefixed' ? '*' : ''))]},
       {name: 'From', wide: true, cell: acl => acl.host === '*' ? 'anywhere' : acl.host},
-      {name: '', cell: acl => h('button', {class: 'small', click: () => removeRight(acl, refresh)}, 'Remove')},
+      {name: '', cell: acl => button('Remove', () => removeRight(acl, refresh), 'small')},
     ],
   });
-  const notice = h('p', {class: 'summary'});
+  const notice = summaryLine();
   const refresh = async () => {
     users.update((await get('users', {}, signal)).users);
     try {
@@ -56,9 +57,9 @@ export async function show(container, {signal, fail}) {
     }
   };
   container.append(
-    h('div', {class: 'title'}, h('h1', null, 'Users'), h('button', {class: 'primary', click: () => setPassword('', refresh)}, 'Create a user')),
+    heading('Users', button('Create a user', () => setPassword('', refresh), 'primary')),
     users.element,
-    h('div', {class: 'title'}, h('h2', null, 'Permissions'), h('button', {click: () => addRight(refresh)}, 'Add a permission')),
+    h('div', {class: 'title'}, h('h2', null, 'Permissions'), button('Add a permission', () => addRight(refresh))),
     notice, rights.element);
   await every(15, signal, refresh, fail);
 }
@@ -68,9 +69,9 @@ function setPassword(name, onChanged) {
     title: name ? `New password for ${name}` : 'Create a user',
     action: name ? 'Change' : 'Create',
     content: [
-      name ? null : field('Name', h('input', {name: 'name', required: true, autocomplete: 'off', autofocus: true})),
-      field('Password', h('input', {name: 'password', type: 'password', minlength: 8, required: true, autocomplete: 'new-password'}), 'At least 8 characters'),
-      name ? null : h('p', null, 'A new user has no permissions yet.'),
+      name ? null : field('Name', input('name', {required: true, autofocus: true})),
+      field('Password', input('password', {type: 'password', minlength: 8, required: true, autocomplete: 'new-password'}), 'At least 8 characters'),
+      name ? null : paragraph('A new user has no permissions yet.'),
     ],
     submit: async values => {
       const user = name || values.name;
@@ -81,29 +82,24 @@ function setPassword(name, onChanged) {
   });
 }
 
-function remove(name, onChanged) {
-  const withAcls = h('input', {type: 'checkbox', name: 'delete_acls'});
+function remove(name, next) {
   openDialog({
-    title: `Delete ${name}?`,
-    action: 'Delete',
-    dangerous: true,
-    content: h('div', null,
-      h('p', null, 'The user cannot log in any more. Permissions that stay apply to a new user with the same name.'),
-      h('p', null, h('label', null, withAcls, ' Delete its permissions too'))),
-    submit: async () => {
-      await send('DELETE', path`users/${name}`, {query: {delete_acls: withAcls.checked}});
-      note(`Deleted ${name}`);
-      await onChanged();
-    },
+    ...deletion(name),
+    content: [
+      paragraph('The user cannot log in any more. Permissions that stay apply to a new user with the same name.'),
+      checkbox('delete_acls', 'Delete its permissions too'),
+    ],
+    submit: values => send('DELETE', path`users/${name}`, {query: {delete_acls: 'delete_acls' in values}}),
+    next,
   });
 }
 
 function addRight(onChanged) {
-  const type = h('select', {name: 'resource_type'}, Object.keys(OPERATIONS).map(one => h('option', {value: one}, one.replaceAll('_', ' '))));
+  const type = select('resource_type', Object.keys(OPERATIONS).map(one => [one, words(one)]));
   const operation = h('select', {name: 'operation'});
-  const resource = h('input', {name: 'resource_name', autocomplete: 'off', placeholder: 'orders, or orders.* for all that begin with it'});
+  const resource = input('resource_name', {placeholder: 'orders, or orders.* for all that begin with it'});
   const update = () => {
-    operation.replaceChildren(...OPERATIONS[type.value].map(one => h('option', {value: one}, one.replaceAll('_', ' '))));
+    operation.replaceChildren(...OPERATIONS[type.value].map(one => h('option', {value: one}, words(one))));
     resource.disabled = type.value === 'cluster';
   };
   type.addEventListener('change', update);
@@ -112,7 +108,7 @@ function addRight(onChanged) {
     title: 'Add a permission',
     action: 'Add',
     content: [
-      field('Who', h('input', {name: 'principal', required: true, autofocus: true, autocomplete: 'off', placeholder: 'billing'}), 'The name of a user; Group:NAME for a group of the identity provider; * for everybody'),
+      field('Who', input('principal', {required: true, autofocus: true, placeholder: 'billing'}), 'The name of a user; Group:NAME for a group of the identity provider; * for everybody'),
       field('Permission', select('permission', [['allow', 'may'], ['deny', 'may not']])),
       field('Kind', type), field('Name', resource), field('Operation', operation),
     ],
@@ -134,15 +130,13 @@ function addRight(onChanged) {
   });
 }
 
-function removeRight(acl, onChanged) {
+function removeRight(acl, next) {
   openDialog({
     title: 'Remove this permission?',
     action: 'Remove',
     dangerous: true,
-    content: h('p', null, `${acl.principal} ${acl.permission === 'allow' ? 'may' : 'may not'} ${acl.operation} ${acl.resource_type} ${acl.resource_name}${acl.pattern_type === 'prefixed' ? '*' : ''}`),
-    submit: async () => {
-      await send('DELETE', 'acls', {query: acl});
-      await onChanged();
-    },
+    content: paragraph(`${acl.principal} ${acl.permission === 'allow' ? 'may' : 'may not'} ${acl.operation} ${acl.resource_type} ${acl.resource_name}${acl.pattern_type === 'prefixed' ? '*' : ''}`),
+    submit: () => send('DELETE', 'acls', {query: acl}),
+    next,
   });
 }

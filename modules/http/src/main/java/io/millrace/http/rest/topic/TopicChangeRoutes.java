@@ -4,6 +4,8 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.DeleteRecords;
+import io.millrace.client.topic.PurgeDelayedRecords;
 import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
@@ -15,11 +17,11 @@ import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.RouteTable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Creates, changes and deletes topics: `POST /api/v1/topics`, and `PATCH` and `DELETE` of
-/// `/api/v1/topics/{topic}`.
+/// Creates, changes, empties and deletes topics, below `/api/v1/topics`.
 public final class TopicChangeRoutes {
 
     private TopicChangeRoutes() {}
@@ -49,6 +51,25 @@ public final class TopicChangeRoutes {
         if (request.flag("dry_run", false)) TopicMetadata.require(request.kafka(), name);
         var deletion = TopicDeletion.of(List.of(name), ViewDefinition.all(request.kafka()));
         return DryRun.run(request, deletion.plan(), _ -> RestResponse.ofTree(200, deletion.toJson()));
+    }
+
+    /// `DELETE topics/{topic}/messages`: the plan of `topic delete-records --before latest`.
+    public static RestResponse empty(RestRequest request) throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
+        var topic = TopicMetadata.require(kafka, request.parameter("topic"));
+        var name = topic.name();
+        DeleteRecords.requireDeletable(kafka, name);
+        if (kafka.image().links().isReadOnly(topic.topicId()))
+            throw Problem.of(
+                    409,
+                    "conflict",
+                    "a link keeps %s read-only".formatted(name),
+                    "delete the messages in the cluster where they are written");
+        var plan = Plan.of(DeleteRecords.all(kafka, topic));
+        // last, so that a topic that refuses the deletion keeps its delayed records
+        if (request.flag("delayed", false)) plan = plan.then(Plan.of(new PurgeDelayedRecords(name, topic.topicId())));
+        var steps = plan.descriptions();
+        return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("steps", steps)));
     }
 
     /// The response after a change. The client may be allowed to change the topic, but not to see it.
