@@ -97,7 +97,8 @@ record Mutation(String name, String invariants, String type, String method, Oper
         });
     }
 
-    private boolean isTarget(MethodModel target) {
+    /// Whether this mutation changes a method of its class.
+    boolean isTarget(MethodModel target) {
         if (target.flags().has(AccessFlag.ABSTRACT)) return false;
         if (operator instanceof Operator.RemoveCall
                 && target.methodName().stringValue().startsWith("lambda$" + method + "$")

@@ -16,11 +16,14 @@ final class MutationCheck {
     private static final Set<Scenario> STORAGE_SCENARIOS =
             Set.of(Scenario.CRASHES, Scenario.RETRIES, Scenario.COMPACTIONS, Scenario.REPLICATION);
 
+    private static final MutatingClassLoader MUTANTS =
+            new MutatingClassLoader(MutationTargetsTest.all().toList());
+
     private MutationCheck() {}
 
     static void assertDetected(Scenario scenario, Mutation mutation) throws ReflectiveOperationException {
         int maxSeeds = STORAGE_SCENARIOS.contains(scenario) ? MAX_STORAGE_SEEDS : MAX_CLUSTER_SEEDS;
-        long seed = firstDetectingSeed(new MutatingClassLoader(mutation).seeds(scenario), mutation, maxSeeds);
+        long seed = firstDetectingSeed(MUTANTS.seeds(scenario, mutation), mutation, maxSeeds);
         System.out.printf("%s: seed %d detects: %s%n", scenario, seed, mutation);
     }
 

@@ -31,4 +31,15 @@ class MutationCheckTest {
                 assertThrows(AssertionError.class, () -> MutationCheck.firstDetectingSeed(this::run, MUTATION, 2));
         assertEquals("a bug: the seeds 1 to 2 violate [L3] instead of R1", failure.getMessage());
     }
+
+    @Test
+    void aMutationAppliesOnlyToItsOwnRuns() throws ReflectiveOperationException {
+        var harmful = MutationTest.crashMutations().getFirst();
+        var harmless = SicknessMutationTest.mutations().getFirst();
+        var loader = new MutatingClassLoader(List.of(harmful, harmless));
+
+        long seed = MutationCheck.firstDetectingSeed(loader.seeds(Scenario.CRASHES, harmful), harmful, 1_000);
+
+        assertEquals("", loader.seeds(Scenario.CRASHES, harmless).apply(seed));
+    }
 }

@@ -31,6 +31,7 @@ class MutationTargetsTest {
                         ReassignmentMutationTest.reassignmentMutations(),
                         RemovalMutationTest.mutations(),
                         RestoreMutationTest.mutations(),
+                        RollbackMutationTest.mutations(),
                         ShareGroupMutationTest.mutations(),
                         SicknessMutationTest.mutations(),
                         SplitScenarioTest.mutations(),
