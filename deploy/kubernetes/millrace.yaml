@@ -310,7 +310,7 @@ spec:
         app.kubernetes.io/instance: millrace
         app.kubernetes.io/part-of: millrace
       annotations:
-        checksum/settings: b749a351bad7e991c8338960ed6348c14ae736fe10045b3e3bacbcc2b802bbbe
+        checksum/settings: 1e45a7b16e3d047e0eaf02718d2b5469be908be9161acde772a3da937c999ee7
     spec:
       serviceAccountName: millrace
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.
@@ -324,12 +324,13 @@ spec:
                 labelSelector: {matchLabels: {app.kubernetes.io/name: millrace}}
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       volumes:
         - name: settings
           configMap: {name: millrace-settings}
@@ -345,8 +346,10 @@ spec:
           command: [/bin/sh, -eu]
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: settings, mountPath: /etc/millrace, readOnly: true}
             - {name: tmp, mountPath: /tmp}

@@ -1,4 +1,12 @@
-# docs/operate/kubernetes.md has examples. All objects are named after the release.
+# docs/operate/kubernetes.md has examples.
+
+# For the `condition` of a parent chart.
+enabled: true
+# Objects are named after the release, or RELEASE-nameOverride, or fullnameOverride. Choose before the installation.
+nameOverride: ""
+fullnameOverride: ""
+# Labels of all objects and pods.
+commonLabels: {}
 
 image:
   repository: millrace
@@ -37,9 +45,31 @@ controllers:
 settings: {}
 # More environment variables of all nodes, such as MILLRACE_JVM_OPTS, in the syntax of a container.
 env: []
+# More volumes of all nodes, such as a CA certificate or a keytab, in the syntax of a pod and of a container.
+extraVolumes: []
+extraVolumeMounts: []
+podLabels: {}
 podAnnotations: {}
+priorityClassName: ""
+# The default name is that of the other objects. The chart binds its roles also to an account that it does not create.
+serviceAccount: {create: true, name: ""}
 serviceAccountAnnotations: {}
 clusterDomain: cluster.local
+
+# Leaves runAsUser, runAsGroup and fsGroup to the cluster, as OpenShift requires.
+openShift: false
+# Of all pods, and of their containers. null removes a field, but not in the values.yaml of a parent chart.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
 
 security:
   # A Secret whose key `token` has 64 hexadecimal digits. Default: the chart generates the Secret.
@@ -106,3 +136,6 @@ apply:
   allowLoss: false
   # A Secret with the variables that `password-env` names.
   passwordsSecret: ""
+
+# Do not set this. It tells these defaults from earlier ones, which `helm upgrade --reuse-values` keeps.
+valuesVersion: 2

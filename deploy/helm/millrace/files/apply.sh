@@ -1,5 +1,6 @@
 # Applies the objects from the chart's values.
 trap 'exit 143' TERM
+cd /tmp # not every user may enter the working directory of the image
 . /etc/millrace/login.sh
 
 [ -n "${CA_FILE:-}" ] || millrace cert ca >/tmp/ca.pem

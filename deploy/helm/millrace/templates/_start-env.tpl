@@ -9,7 +9,7 @@ pods, or scaling would restart them.
 {{- $sets := list }}
 {{- range include "millrace.pools" $root | fromJsonArray }}{{ $sets = append $sets .name }}{{ end }}
 {{- $hosts := list }}
-{{- range list $root.Release.Name (printf "$(POD).%s-nodes" $pool.name) }}
+{{- range list (include "millrace.name" $root) (printf "$(POD).%s-nodes" $pool.name) }}
 {{- $hosts = append $hosts (include "millrace.dnsNames" (list $root . "$(NAMESPACE)")) }}
 {{- end }}
 {{- $hosts = append $hosts (get $values.settings "certificate.hosts") | compact -}}

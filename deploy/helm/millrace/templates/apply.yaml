@@ -1,5 +1,6 @@
+{{- $cluster := include "millrace.name" . }}
 {{- if and .Values.apply.objects (int .Values.brokers.replicas) }}
-{{- $name := print .Release.Name "-apply" }}
+{{- $name := print $cluster "-apply" }}
 apiVersion: v1
 kind: ConfigMap
 {{ include "millrace.metadata" (list . $name) }}
@@ -21,7 +22,9 @@ spec:
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
-      labels: {app.kubernetes.io/name: {{ $name }}}
+      labels:
+        app.kubernetes.io/name: {{ $name }}
+        {{- include "millrace.podLabels" . }}
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -35,7 +38,7 @@ spec:
             - {name: objects, mountPath: /etc/millrace-apply, readOnly: true}
           args: [/etc/millrace-apply/apply.sh{{ if .Values.apply.allowLoss }}, --allow-loss{{ end }}]
           env:
-            - {name: SERVICE, value: {{ .Release.Name }}.{{ .Release.Namespace }}.svc}
+            - {name: SERVICE, value: {{ $cluster }}.{{ .Release.Namespace }}.svc}
             {{- include "millrace.loginEnv" . | nindent 12 }}
           {{- with .Values.apply.passwordsSecret }}
           envFrom:

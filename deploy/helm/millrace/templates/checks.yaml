@@ -1,4 +1,5 @@
 {{- /* Refuses what values.schema.json cannot explain. */}}
+{{- $cluster := include "millrace.name" . }}
 {{- $owners := dict
   "listeners" "external" "advertised.listeners" "external" "ssl.keystore.location" "tls" "ssl.keystore.type" "tls"
   "super.users" "security.superUsers" "authorizer.class.name" "security.acls"
@@ -14,8 +15,33 @@
   {{- fail "add PLAIN to sasl.enabled.mechanisms: the hooks of the pods log in with it" }}
 {{- end }}
 
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
-  {{- fail "the release name becomes part of host names: use a letter and up to 39 letters, digits and dashes" }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" $cluster) }}
+  {{- fail "the release name or its override becomes part of host names: use a letter and up to 39 letters, digits and dashes" }}
+{{- end }}
+
+{{- /* A parent chart can have several clusters under aliases, which the annotation tells apart. */}}
+{{- if and .Release.IsUpgrade (not (lookup "apps/v1" "StatefulSet" .Release.Namespace $cluster)) }}
+  {{- range dig "items" list (lookup "apps/v1" "StatefulSet" .Release.Namespace "") }}
+    {{- $labels := .metadata.labels | default dict }}
+    {{- $installed := get $labels "app.kubernetes.io/name" }}
+    {{- if and (ne $installed $cluster)
+      (eq (get $labels "app.kubernetes.io/instance") $.Release.Name)
+      (eq (get $labels "app.kubernetes.io/part-of") "millrace")
+      (eq (dig "annotations" "millrace/chart" "millrace" .metadata) $.Chart.Name) }}
+      {{- fail (printf "a new name would replace the cluster with an empty one: set fullnameOverride=%s" $installed) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- range keys (.Values.commonLabels | default dict) (.Values.podLabels | default dict) }}
+  {{- if regexMatch "^app.kubernetes.io/(name|instance|part-of)$" . }}
+    {{- fail (printf "the chart finds its pods by the label %s: remove it from commonLabels and podLabels" .) }}
+  {{- end }}
+{{- end }}
+{{- range .Values.extraVolumes }}
+  {{- if has .name (list "data" "settings" "legacy-settings" "tls" "tmp") }}
+    {{- fail (printf "the chart has a volume named %s: choose another name in extraVolumes" .name) }}
+  {{- end }}
 {{- end }}
 
 {{- $isExternal := ne .Values.external.type "None" }}
@@ -30,7 +56,7 @@
 {{- end }}
 
 {{- if not (int .Values.controllers.replicas) }}
-  {{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") }}
+  {{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (print $cluster "-controller") }}
     {{- fail "set controllers.replicas: the dedicated controllers of this cluster hold its metadata" }}
   {{- end }}
 {{- end }}

@@ -1,14 +1,15 @@
+{{- $cluster := include "millrace.name" . }}
 {{- $external := .Values.external }}
 {{- if ne $external.type "None" }}
 {{- /* A broker that is being removed still leads partitions, so its Service stays until a later upgrade. */}}
 {{- $count := .Values.brokers.replicas }}
 {{- range dig "items" list (lookup "v1" "Pod" .Release.Namespace "") }}
-  {{- if regexMatch (printf "^%s-[0-9]{1,3}$" $.Release.Name) .metadata.name }}
+  {{- if regexMatch (printf "^%s-[0-9]{1,3}$" $cluster) .metadata.name }}
     {{- $count = splitList "-" .metadata.name | last | add1 | max $count }}
   {{- end }}
 {{- end }}
 {{- range $ordinal := until (int $count) }}
-{{- $pod := printf "%s-%d" $.Release.Name $ordinal }}
+{{- $pod := printf "%s-%d" $cluster $ordinal }}
 {{- $annotations := deepCopy $external.annotations }}
 {{- with $external.domain }}
   {{- $annotations = merge $annotations (dict "external-dns.alpha.kubernetes.io/hostname" (print $pod "." .)) }}

@@ -1,13 +1,17 @@
+{{- $cluster := include "millrace.name" . }}
 {{- $monitoring := .Values.monitoring }}
 {{- if $monitoring.serviceMonitor.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-{{ include "millrace.metadata" (list . .Release.Name $monitoring.serviceMonitor.labels) }}
+{{ include "millrace.metadata" (list . $cluster $monitoring.serviceMonitor.labels) }}
 spec:
   selector:
     matchLabels:
       app.kubernetes.io/component: nodes
+      {{- if ne $cluster .Release.Name }}
+      app.kubernetes.io/name: {{ $cluster }}
+      {{- end }}
       {{- include "millrace.labels" . | nindent 6 }}
   endpoints:
     - port: monitoring
@@ -25,7 +29,7 @@ spec:
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-{{ include "millrace.metadata" (list . .Release.Name $monitoring.alerts.labels) }}
+{{ include "millrace.metadata" (list . $cluster $monitoring.alerts.labels) }}
 spec:
   {{- .Files.Get "files/alerts.yml" | nindent 2 }}
 {{- end }}
@@ -33,7 +37,7 @@ spec:
 ---
 apiVersion: v1
 kind: ConfigMap
-{{ include "millrace.metadata" (list . (print .Release.Name "-dashboard") $monitoring.dashboard.labels) }}
+{{ include "millrace.metadata" (list . (print $cluster "-dashboard") $monitoring.dashboard.labels) }}
 data:
   millrace.json: {{ .Files.Get "files/dashboard.json" | toJson }}
 {{- end }}

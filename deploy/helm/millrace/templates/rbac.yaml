@@ -1,10 +1,14 @@
-{{- $metadata := include "millrace.metadata" (list . .Release.Name) -}}
+{{- $cluster := include "millrace.name" . }}
+{{- $metadata := include "millrace.metadata" (list . $cluster) -}}
+{{- $account := include "millrace.serviceAccount" . }}
+{{- if dig "create" true (.Values.serviceAccount | default dict) -}}
 apiVersion: v1
 kind: ServiceAccount
-{{ $metadata }}
+{{ include "millrace.metadata" (list . $account) }}
   {{- with .Values.serviceAccountAnnotations }}
   annotations: {{ toJson . }}
   {{- end }}
+{{- end }}
 ---
 # Before a pod stops, it asks whether its StatefulSet was scaled down, and which other pods are stopping.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -13,7 +17,7 @@ kind: Role
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [{{ .Release.Name }}, {{ .Release.Name }}-controller]
+    resourceNames: [{{ $cluster }}, {{ $cluster }}-controller]
     verbs: [get]
   - {apiGroups: [""], resources: [pods], verbs: [list]}
   {{- if ne .Values.external.type "None" }}
@@ -23,11 +27,11 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 {{ $metadata }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $cluster }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ .Release.Name }}}
+  - {kind: ServiceAccount, name: {{ $account }}}
 {{- if or .Values.zones.enabled (and (eq .Values.external.type "NodePort") (not .Values.external.domain)) }}
-{{- $name := printf "millrace.%s.%s" .Release.Namespace .Release.Name }}
+{{- $name := printf "millrace.%s.%s" .Release.Namespace $cluster }}
 ---
 # A pod reads the zone and the address of its machine.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -41,5 +45,5 @@ kind: ClusterRoleBinding
 {{ include "millrace.metadata" (list . $name) }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ .Release.Name }}, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ $account }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}

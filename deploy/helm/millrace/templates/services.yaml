@@ -1,9 +1,10 @@
+{{- $cluster := include "millrace.name" . -}}
 # What clients connect to first: any broker that is ready.
 apiVersion: v1
 kind: Service
-{{ include "millrace.metadata" (list . .Release.Name) }}
+{{ include "millrace.metadata" (list . $cluster) }}
 spec:
-  selector: {app.kubernetes.io/name: {{ .Release.Name }}}
+  selector: {app.kubernetes.io/name: {{ $cluster }}}
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: http, port: 9644, targetPort: http}

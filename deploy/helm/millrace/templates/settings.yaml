@@ -1,6 +1,7 @@
+{{- $cluster := include "millrace.name" . -}}
 apiVersion: v1
 kind: ConfigMap
-{{ include "millrace.metadata" (list . (print .Release.Name "-settings")) }}
+{{ include "millrace.metadata" (list . (print $cluster "-settings")) }}
 data:
   millrace.properties: |
     # Your settings; docs/reference/configuration.md lists them.

@@ -1,3 +1,4 @@
+{{- $cluster := include "millrace.name" . }}
 {{- range include "millrace.pools" . | fromJsonArray }}
 {{- $selector := printf "{matchLabels: {app.kubernetes.io/name: %s}}" .name }}
 ---
@@ -11,6 +12,9 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "millrace.metadata" (list $ .name) }}
+  {{- if ne $cluster $.Release.Name }}
+  annotations: {millrace/chart: {{ $.Chart.Name }}}
+  {{- end }}
 spec:
   replicas: {{ int .replicas }}
   minReadySeconds: 10
@@ -36,6 +40,7 @@ spec:
       labels:
         app.kubernetes.io/name: {{ .name }}
         {{- include "millrace.labels" $ | nindent 8 }}
+        {{- include "millrace.podLabels" $ }}
       annotations:
         {{- $settings := include (print $.Template.BasePath "/settings.yaml") $ }}
         {{- /* Scaling must restart no node. */}}
@@ -46,7 +51,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ $.Release.Name }}
+      serviceAccountName: {{ include "millrace.serviceAccount" $ }}
       # The preStop hook may copy the replicas of a removed node, or wait for another node. Other stops take seconds.
       terminationGracePeriodSeconds: 86400
       {{- range $field, $value := pick . "nodeSelector" "tolerations" "affinity" }}
@@ -73,12 +78,18 @@ spec:
       {{- include "millrace.pod" $ | nindent 6 }}
         # only a cluster from the manifest of release 0.3 has this ConfigMap
         - name: legacy-settings
-          configMap: {name: {{ $.Release.Name }}, optional: true}
+          configMap: {name: {{ $cluster }}, optional: true}
+        {{- with $.Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       containers:
         - name: millrace
           {{- include "millrace.container" $ | nindent 10 }}
             - {name: legacy-settings, mountPath: /etc/millrace-legacy, readOnly: true}
             - {name: data, mountPath: /var/lib/millrace}
+            {{- with $.Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           args: [/etc/millrace/start.sh]
           workingDir: /var/lib/millrace
           env:

@@ -1,8 +1,9 @@
+{{- $cluster := include "millrace.name" . }}
 {{- if not .Values.security.tokenSecret }}
-{{- $existing := lookup "v1" "Secret" .Release.Namespace .Release.Name }}
+{{- $existing := lookup "v1" "Secret" .Release.Namespace $cluster }}
 apiVersion: v1
 kind: Secret
-{{ include "millrace.metadata" (list . .Release.Name) }}
+{{ include "millrace.metadata" (list . $cluster) }}
   annotations:
     # The volumes outlive the release, and their nodes start only with this token.
     helm.sh/resource-policy: keep

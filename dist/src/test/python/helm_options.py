@@ -18,6 +18,7 @@ from kubernetes_cluster import Cluster, step
 
 VALUES = {
     "apply": APPLY,
+    "podSecurityContext": dict.fromkeys(["runAsUser", "runAsGroup", "fsGroup"], 1000810000),
     "controllers": {"replicas": 3},
     "zones": {"enabled": True},
     "external": {"type": "LoadBalancer", "domain": "kafka.test"},
@@ -99,6 +100,8 @@ def test(engine):
             roll_both_sets(cluster)
         with unittest.TestCase().assertRaisesRegex(AssertionError, "hold its metadata"):
             helm_upgrade({"controllers": {"replicas": 0}}, "--reuse-values")
+        with unittest.TestCase().assertRaisesRegex(AssertionError, "set fullnameOverride=millrace"):
+            helm_upgrade({"nameOverride": "queue"}, "--reuse-values")
         restart_without_domain(cluster, client)
         traffic.verify()
 

@@ -3,6 +3,7 @@
 
 import json
 import re
+import shutil
 import tempfile
 import unittest
 from pathlib import Path
@@ -11,11 +12,21 @@ import yaml
 
 from control_plane import CHART, CHECKOUT, run
 
+ALL_OBJECTS = {
+    "controllers": {"replicas": 1}, "zones": {"enabled": True}, "apply": {"objects": {"topics": [{"name": "a"}]}},
+    "tls": {"issuerRef": {"name": "ca"}}, "external": {"type": "NodePort", "domain": "example.org"},
+    "monitoring": {name: {"enabled": True} for name in ("serviceMonitor", "alerts", "dashboard")}}
+NO_USER = {"podSecurityContext": dict.fromkeys(["runAsUser", "runAsGroup", "fsGroup"])}
 
-def render(values):
+
+def render(values, chart=CHART):
     """The objects by kind and name."""
-    text = run("helm", "template", "events", CHART, "--namespace=shop", "--values=-", text=json.dumps(values))
+    text = run("helm", "template", "events", chart, "--namespace=shop", "--values=-", text=json.dumps(values))
     return {(item["kind"], item["metadata"]["name"]): item for item in yaml.safe_load_all(text) if item}
+
+
+def pod_templates(objects):
+    return [item["spec"]["template"] for (kind, _), item in objects.items() if kind in ("StatefulSet", "Job")]
 
 
 def start(values, *files):
@@ -66,6 +77,53 @@ class ChartTest(unittest.TestCase):
         objects = render({"tls": {"issuerRef": {"name": "acme"}, "externalOnly": True},
                           "external": {"type": "LoadBalancer", "domain": "example.org"}})
         self.assertEqual(["*.example.org"], objects["Certificate", "events"]["spec"]["dnsNames"])
+
+    def test_every_certificate_has_a_subject(self):
+        def request(is_external, domain):
+            return render({"tls": {"issuerRef": {"name": "ca"}, "externalOnly": is_external},
+                           "external": {"type": "NodePort", "domain": domain}})["Certificate", "events"]["spec"]
+
+        for spec in (request(False, "example.org"), request(True, "example.org")):
+            self.assertIn(spec["commonName"], spec["dnsNames"])
+        self.assertIn("subject", request(True, "a" * 60 + ".org"))
+
+    def test_the_values_of_a_platform_reach_all_pods(self):
+        volume, mount = {"name": "ca", "secret": {"secretName": "ca"}}, {"name": "ca", "mountPath": "/etc/company"}
+        objects = render(ALL_OBJECTS | NO_USER | {
+            "commonLabels": {"team": "1"}, "podLabels": {"tier": "2"}, "priorityClassName": "high",
+            "securityContext": {"runAsUser": 1000810000}, "extraVolumes": [volume], "extraVolumeMounts": [mount],
+            "serviceAccount": {"create": False, "name": "ours"}})
+        self.assertEqual({"1"}, {item["metadata"]["labels"]["team"] for item in objects.values()})
+        for pod in pod_templates(objects):
+            self.assertLessEqual({("team", "1"), ("tier", "2")}, pod["metadata"]["labels"].items())
+            self.assertEqual("high", pod["spec"]["priorityClassName"])
+            self.assertCountEqual(["runAsNonRoot", "fsGroupChangePolicy", "seccompProfile"], pod["spec"]["securityContext"])
+            self.assertEqual(1000810000, pod["spec"]["containers"][0]["securityContext"]["runAsUser"])
+        node = objects["StatefulSet", "events"]["spec"]["template"]["spec"]
+        self.assertIn(volume, node["volumes"])
+        self.assertIn(mount, node["containers"][0]["volumeMounts"])
+        self.assertEqual(["ours"] * 2, [node["serviceAccountName"], objects["RoleBinding", "events"]["subjects"][0]["name"]])
+        self.assertNotIn("ServiceAccount", [kind for kind, _ in objects])
+
+    def test_a_subchart_can_leave_the_name_of_the_release_to_its_parent(self):
+        with tempfile.TemporaryDirectory() as parent:
+            shutil.copytree(CHART, Path(parent, "charts/millrace"))
+            Path(parent, "Chart.yaml").write_text(json.dumps({
+                "apiVersion": "v2", "name": "shop", "version": "1.0.0",
+                "dependencies": [{"name": "millrace", "version": "*", "condition": "millrace.enabled"}]}))
+            self.assertIn(("StatefulSet", "events"), render({}, parent))
+            self.assertIn(("StatefulSet", "events-queue"), render({"millrace": {"nameOverride": "queue"}}, parent))
+            self.assertEqual({}, render({"millrace": {"enabled": False}}, parent))
+            values = ALL_OBJECTS | {"enabled": True, "openShift": True, "fullnameOverride": "queue"}
+            Path(parent, "values.yaml").write_text(json.dumps({"millrace": values}))
+            objects = render({}, parent)
+        self.assertNotRegex(str(objects).replace("instance': 'events", ""), r"\bevents\b|runAsUser")
+
+    def test_reused_values_keep_the_security_contexts(self):
+        new = ["valuesVersion", "podSecurityContext", "securityContext", "nameOverride", "fullnameOverride", "podLabels",
+               "commonLabels", "extraVolumes", "extraVolumeMounts", "priorityClassName", "serviceAccount", "enabled"]
+        values = ALL_OBJECTS | {"security": {"tokenSecret": "token"}}
+        self.assertEqual(render(values), render(values | dict.fromkeys(new)))
 
     def test_settings_keep_their_values(self):
         objects = render({"settings": {"a": 604800000, "b": False, "c": "x\\y\nz"}})
@@ -120,6 +178,9 @@ class ChartTest(unittest.TestCase):
                 ({"brokers": {"replicsa": 3}}, "replicsa"),
                 ({"controllers": {"replicas": 2}}, "/controllers/replicas"),
                 ({"restore": {"enabled": True}}, "objectStore.url"),
+                ({"fullnameOverride": "a.b"}, "host names"),
+                ({"podLabels": {"app.kubernetes.io/part-of": "shop"}}, "finds its pods"),
+                ({"extraVolumes": [{"name": "data"}]}, "another name"),
                 ({"security": {"acls": False}}, "enforced"),
                 ({"settings": {"super.users": "User:ann"}}, "security.superUsers"),
                 ({"settings": {"sasl.enabled.mechanisms": "OAUTHBEARER"}}, "add PLAIN"),
