@@ -27,5 +27,5 @@ EXPOSE 9092/tcp 9093/tcp 9644/tcp
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 \
     CMD ["wget", "-q", "-O", "/dev/null", "http://127.0.0.1:9644/health/live"]
-ENTRYPOINT ["/usr/bin/millrace"]
+ENTRYPOINT ["/usr/bin/docker-entrypoint.sh"]
 CMD ["start", "--container"]

@@ -126,6 +126,20 @@ def variables_define_users_and_the_data_is_in_kafkas_volume(engine):
     assert not (volume(node) / "meta.properties").exists()
 
 
+def any_user_can_run_the_image_and_its_health_checks(engine):
+    node = create(engine, "anybody", {
+        "KAFKA_CFG_ADVERTISED_LISTENERS": "SASL_PLAINTEXT://localhost:9392",
+        "KAFKA_CFG_SASL_ENABLED_MECHANISMS": "SCRAM-SHA-512",
+        "KAFKA_CLIENT_USERS": "ada", "KAFKA_CLIENT_PASSWORDS": "hunter2"})
+    node.spec["user"] = [1000810000, 0]
+    start(node)
+    node.run("wget", "-qO-", "http://ada:hunter2@127.0.0.1:9644/api/v1/topics")
+    for check in ("nc -z localhost %d", "nc -vz -w 1 anybody %d", "nc localhost %d -zw1", "nc localhost %d -e true",
+                  "</dev/tcp/localhost/%d"):
+        assert [node.try_run("sh", "-c", check % port)[0] for port in (9392, 9)] == [0, 1], check
+    node.run("nc", "-z", "localhost", "9392")
+
+
 def unusable_volumes_are_left_alone(engine):
     node = create(engine, "old", volumes=["/var/lib/kafka/data"])
     identity = volume(node, "/var/lib/kafka/data") / "meta.properties"
@@ -190,6 +204,7 @@ def test(engine):
     for scenario in (published_port_needs_a_login,
                      explicit_command_ignores_variables_and_its_volume_stays_usable,
                      variables_define_users_and_the_data_is_in_kafkas_volume,
+                     any_user_can_run_the_image_and_its_health_checks,
                      unusable_volumes_are_left_alone,
                      voters_form_one_cluster_that_survives_a_lost_volume,
                      the_only_controller_is_replaced):

@@ -53,6 +53,11 @@ class PackagesScenario {
     }
 
     @Test
+    void theKafkaModulesOfTestcontainersStartTheImage() throws Exception {
+        InstallationScript.run("python/testcontainers_modules.py", image());
+    }
+
+    @Test
     void theDockerfileGivesTheSameImage() throws Exception {
         InstallationScript.run("sh/dockerfile", image());
     }

@@ -42,14 +42,17 @@ final class ContainerImage {
     private record Layer(Path file, long size, String digest, String contents) {}
 
     private final Path distribution;
+    private final Path scripts;
     private final Path work;
     private final FileTime time;
 
     /// @param distribution with a Java runtime
+    /// @param scripts      the directory with the entry point and the other scripts of the image
     /// @param work         an empty directory for temporary files
     /// @param time         the modification time of all files
-    ContainerImage(Path distribution, Path work, FileTime time) {
+    ContainerImage(Path distribution, Path scripts, Path work, FileTime time) {
         this.distribution = distribution;
+        this.scripts = scripts;
         this.work = work;
         this.time = time;
     }
@@ -88,8 +91,8 @@ final class ContainerImage {
                 """.formatted(USER));
         files.text("etc/nsswitch.conf", "hosts: files dns\n");
         files.directory("tmp", 01777, 0);
-        files.directory(DATA, 0750, USER);
-        for (var path : KAFKA_MOUNT_POINTS) files.directory(path, 0755, USER);
+        files.sharedDirectory(DATA, 0770, USER);
+        for (var path : KAFKA_MOUNT_POINTS) files.sharedDirectory(path, 0775, USER);
         return files;
     }
 
@@ -104,7 +107,21 @@ final class ContainerImage {
         for (var name : List.of("LICENSE", "NOTICE", "aot", "bin", "lib"))
             files.copy(distribution.resolve(name), HOME + "/" + name);
         files.link("usr/bin/millrace", "/" + HOME + "/bin/millrace");
+        for (var name : List.of("docker-entrypoint.sh", "nc"))
+            files.program("usr/bin/" + name, Files.readString(scripts.resolve(name)));
+        addKafkaScripts(files);
         return files;
+    }
+
+    /// The scripts of Apache's and Confluent's images that Testcontainers calls. A node needs no preparation.
+    private void addKafkaScripts(PackageFiles files) throws IOException {
+        var run = Files.readString(scripts.resolve("run"));
+        for (var directory : List.of("etc/kafka/docker/", "etc/confluent/docker/")) {
+            for (var name : List.of("run", "launch")) files.program(directory + name, run);
+            for (var name : List.of("bash-config", "configure", "ensure"))
+                files.program(directory + name, "#!/bin/sh\n");
+        }
+        files.directory("usr/sbin", 0755, 0); // the module for Go puts its script there
     }
 
     private Layer layer(PackageFiles files) throws IOException {
@@ -128,7 +145,7 @@ final class ContainerImage {
                   "config": {
                     "User": "%d:%d",
                     "Env": ["PATH=/usr/bin:/bin", "LANG=C.UTF-8"%s],
-                    "Entrypoint": ["/usr/bin/millrace"],
+                    "Entrypoint": ["/usr/bin/docker-entrypoint.sh"],
                     "Cmd": ["start", "--container"],
                     "WorkingDir": "/%s",
                     "Volumes": {"/%s": {}},

@@ -11,15 +11,18 @@ import java.util.List;
 /// release that builds. `apt-get` checks their signatures.
 final class DebianLibraries {
 
-    private static final List<String> PACKAGES = List.of("busybox-static", "libc6", "libc-bin");
+    private static final List<String> PACKAGES =
+            List.of("base-files", "bash", "busybox-static", "libc6", "libc-bin", "libtinfo6");
 
     /// The only locale, so that names of files are UTF-8.
     private static final String LOCALE = "usr/lib/locale/C.utf8";
 
     /// A package of which the image has files.
     ///
-    /// @param vendor `debian` or `ubuntu`
-    record Source(String vendor, String name, String version) {}
+    /// @param vendor   `debian` or `ubuntu`
+    /// @param release  the version of the distribution, such as `12`
+    /// @param upstream the source package, by which security advisories name it
+    record Source(String vendor, String release, String name, String version, String upstream) {}
 
     private DebianLibraries() {}
 
@@ -27,32 +30,66 @@ final class DebianLibraries {
     ///
     /// @param work a directory for the downloaded packages
     static void addTo(PackageFiles files, Path work) throws IOException, InterruptedException {
-        var root = Files.createDirectories(work.resolve("root"));
         for (var name : PACKAGES) {
             Tool.run(work, "apt-get", "-qq", "-o", "APT::Sandbox::User=root", "download", name);
-            Tool.run(work, "dpkg-deb", "-x", downloaded(work, name).toString(), root.toString());
+            Tool.run(work, "dpkg-deb", "-x", downloaded(work, name).toString(), name);
             var licence = "usr/share/doc/" + name + "/copyright";
-            files.copy(root.resolve(licence), licence);
+            files.copy(work.resolve(name).resolve(licence), licence);
         }
-        for (var directory : List.of("lib", "lib64")) {
-            var source = installed(root, directory);
-            if (Files.exists(source)) files.copy(source, directory);
+        for (var name : List.of("libc6", "libtinfo6")) {
+            for (var directory : List.of("lib", "lib64")) {
+                var source = installed(work.resolve(name), directory);
+                if (Files.exists(source)) files.copy(source, directory);
+            }
         }
-        files.copy(root.resolve(LOCALE), LOCALE);
-        var busybox = installed(root, "bin/busybox");
+        files.copy(work.resolve("libc-bin").resolve(LOCALE), LOCALE);
+        addPrograms(files, work);
+        addPackageRecords(files, work);
+    }
+
+    private static void addPrograms(PackageFiles files, Path work) throws IOException, InterruptedException {
+        var busybox = installed(work.resolve("busybox-static"), "bin/busybox");
         files.copy(busybox, "bin/busybox");
         for (var applet : Tool.output(busybox.toString(), "--list").lines().toList())
             if (!applet.equals("busybox")) files.link("bin/" + applet, "busybox");
+        files.copy(installed(work.resolve("bash"), "bin/bash"), "bin/bash");
+        // the shell of BusyBox drops variables with hyphens in their names, and prefers its own nc to the image's
+        files.link("bin/sh", "bash");
+    }
+
+    /// The files from which vulnerability scanners learn the distribution and its packages.
+    private static void addPackageRecords(PackageFiles files, Path work) throws IOException, InterruptedException {
+        files.copy(work.resolve("base-files/usr/lib/os-release"), "etc/os-release");
+        for (var path : List.of("etc/debian_version", "etc/lsb-release")) {
+            var source = work.resolve("base-files").resolve(path);
+            if (Files.exists(source)) files.copy(source, path);
+        }
+        var status = new StringBuilder();
+        for (var name : PACKAGES) {
+            var archive = downloaded(work, name).toString();
+            // without the list of files, a scanner also guesses versions from the programs
+            files.text("var/lib/dpkg/info/" + name + ".md5sums", Tool.output("dpkg-deb", "--info", archive, "md5sums"));
+            var control = Tool.output("dpkg-deb", "--field", archive);
+            status.append(control.strip().replaceFirst("\n", "\nStatus: install ok installed\n"))
+                    .append("\n\n");
+        }
+        files.text("var/lib/dpkg/status", status.toString());
     }
 
     /// The packages that [#addTo] has downloaded into `work`.
     static List<Source> sources(Path work) throws IOException, InterruptedException {
-        var vendor = Tool.output("sh", "-c", ". /etc/os-release && echo $ID").strip();
+        var system = Tool.output("sh", "-c", ". /etc/os-release && echo $ID ${VERSION_ID:-unstable}")
+                .strip()
+                .split(" ", 2);
         var sources = new ArrayList<Source>();
         for (var name : PACKAGES) {
-            var version =
-                    Tool.output("dpkg-deb", "--field", downloaded(work, name).toString(), "Version");
-            sources.add(new Source(vendor, name, version.strip()));
+            var fields = Tool.output(
+                            "dpkg-deb",
+                            "--showformat=${Version} ${source:Package}",
+                            "--show",
+                            downloaded(work, name).toString())
+                    .split(" ", 2);
+            sources.add(new Source(system[0], system[1], name, fields[0], fields[1]));
         }
         return sources;
     }

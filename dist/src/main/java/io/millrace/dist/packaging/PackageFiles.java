@@ -37,7 +37,11 @@ final class PackageFiles {
 
     private record Copy(Path source) implements Content {}
 
-    private record Entry(Content content, int mode, int owner) {}
+    private record Entry(Content content, int mode, int owner, int group) {
+        Entry(Content content, int mode, int owner) {
+            this(content, mode, owner, owner);
+        }
+    }
 
     /// In this order, a directory comes before its files.
     private final Map<String, Entry> entries = new TreeMap<>();
@@ -71,6 +75,11 @@ final class PackageFiles {
 
     void directory(String path, int mode, int owner) {
         put(path, new Entry(new Directory(), mode, owner));
+    }
+
+    /// A directory of the group 0, which a user has whose id the container engine has chosen, as in OpenShift.
+    void sharedDirectory(String path, int mode, int owner) {
+        put(path, new Entry(new Directory(), mode, owner, 0));
     }
 
     void link(String path, String target) {
@@ -129,7 +138,7 @@ final class PackageFiles {
         };
         header.setSize(size(entry.content()));
         header.setMode(entry.mode());
-        header.setIds(entry.owner(), entry.owner());
+        header.setIds(entry.owner(), entry.group());
         // whole seconds, which every reader of tar archives restores exactly
         header.setModTime(time.toMillis() / 1_000 * 1_000);
         tar.putArchiveEntry(header);

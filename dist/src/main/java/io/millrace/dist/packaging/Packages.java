@@ -65,7 +65,8 @@ public final class Packages {
         report(new DebianPackage(home, module.resolve("src/main/packaging/debian"), time).write(directory, version));
         var work = Files.createTempDirectory(directory, "image");
         try {
-            report(new ContainerImage(home, work, time).write(directory, version));
+            report(new ContainerImage(home, module.resolve("src/main/packaging/image"), work, time)
+                    .write(directory, version));
             return DebianLibraries.sources(work);
         } finally {
             BundledDistribution.deleteAll(work);

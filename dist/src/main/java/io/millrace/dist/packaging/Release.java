@@ -28,7 +28,7 @@ record Release(String version, FileTime time) {
         Packages.archive(
                 distribution.resolve("deploy/helm/millrace"), "millrace", time, directory.resolve(name + ".tgz"));
         var materials = new BillOfMaterials(module.resolve("target/bom.json"));
-        materials.requireAll(distribution.resolve("lib"));
+        materials.addShadedLibraries(distribution.resolve("lib"));
         materials.addRuntime();
         debianPackages.forEach(materials::add);
         materials.write(directory.resolve(name + ".cdx.json"), time);

@@ -30,10 +30,6 @@ final class StartCommand {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
 
-    /// The Kafka modules of Testcontainers wait for one of these phrases.
-    private static final String KAFKA_READY_LINE = "For tools that wait for Kafka's log: Kafka Server started,"
-            + " [KafkaServer id=%d] started, Transitioning from RECOVERY to RUNNING";
-
     private StartCommand() {}
 
     /// Returns when the node has stopped.
@@ -66,8 +62,13 @@ final class StartCommand {
                 setup.settings().texts(),
                 setup.joinOptions(),
                 RestoreOptions.NONE,
-                node -> bannerText(node, startNs) + "\n"
-                        + KAFKA_READY_LINE.formatted(node.config().nodeId()));
+                node -> bannerText(node, startNs) + "\n" + kafkaReadyLine(node));
+    }
+
+    /// The Kafka modules of Testcontainers wait for one of these phrases.
+    private static String kafkaReadyLine(NodeServer node) {
+        return "For tools that wait for Kafka's log: Kafka Server started, [KafkaServer id="
+                + node.config().nodeId() + "] started, Transitioning from RECOVERY to RUNNING";
     }
 
     private static void serve(

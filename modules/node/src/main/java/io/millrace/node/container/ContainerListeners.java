@@ -64,6 +64,8 @@ final class ContainerListeners {
     ///
     /// @param hasOtherNodes whether clients must be able to tell this node from others
     void configure(Path dataDir, boolean hasOtherNodes) throws StartupException {
+        // Testcontainers for .NET ends the list with a comma
+        if (draft.has(ADVERTISED)) draft.set(ADVERTISED, String.join(",", draft.items(ADVERTISED)));
         if (!draft.has(LISTENERS) && draft.has(ADVERTISED)) listenAsAdvertised();
         if (!draft.has(LISTENERS)) listenByDefault(dataDir, hasOtherNodes);
         if (forClients().isEmpty()
