@@ -106,6 +106,7 @@ final class ModuleRules {
                     "io/millrace/broker/audit/AuditLog",
                     "io/millrace/broker/group/GroupCoordinator",
                     "io/millrace/broker/security/ExpiredTokenDeletion",
+                    "io/millrace/broker/security/OwnerGroups",
                     "io/millrace/broker/txn/TransactionCoordinator"));
 
     /// Modules of state machines and rules, without I/O, clock, threads or randomness; `model` is one, too.

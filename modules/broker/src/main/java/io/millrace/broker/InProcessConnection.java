@@ -102,12 +102,12 @@ public final class InProcessConnection extends SocketlessConnection implements A
         return ConnectionState.of(this).userGroups();
     }
 
-    /// Whether it is open, and its client need not log in again. Otherwise it is closed.
+    /// Whether it is open, and its client need not log in again. Otherwise it closes after the pending responses.
     public CompletableFuture<Boolean> isUsable(long nowNs) {
         var usable = new CompletableFuture<Boolean>();
         boolean isRunning = run(() -> {
             var refusal = ConnectionState.of(this).loginRefusal(nowNs);
-            if (!refusal.isEmpty()) close(refusal);
+            if (!refusal.isEmpty()) closeAfterResponses(refusal);
             usable.complete(closedReason == null && closingReason == null);
         });
         if (!isRunning) usable.complete(false);

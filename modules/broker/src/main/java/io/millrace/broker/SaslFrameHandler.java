@@ -21,6 +21,7 @@ import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -45,6 +46,7 @@ public final class SaslFrameHandler implements FrameHandler {
     private final FrameHandler requests;
     private final Supplier<SaslLogin.Settings> settings;
     private final Shards shards;
+    private final Consumer<Connection> onLogin;
     private final PasswordChecks checks;
     private final DelegationTokenSecrets tokenSecrets;
     private final FileTaskRunner workers;
@@ -54,13 +56,16 @@ public final class SaslFrameHandler implements FrameHandler {
 
     /// @param requests handles the requests of clients that have logged in
     /// @param settings supplies the current settings of the listener, on any loop
+    /// @param onLogin  is called after each successful login
     public SaslFrameHandler(
             FrameHandler requests,
             Supplier<SaslLogin.Settings> settings,
             PasswordChecks checks,
             DelegationTokenSecrets tokenSecrets,
             Shards shards,
-            ShardContext context) {
+            ShardContext context,
+            Consumer<Connection> onLogin) {
+        this.onLogin = onLogin;
         this.requests = requests;
         this.settings = settings;
         this.shards = shards;
@@ -187,6 +192,7 @@ public final class SaslFrameHandler implements FrameHandler {
         state.setUserGroups(login.userGroups());
         connection.setClient(login.principal());
         connection.setMaxFrameBytes(Integer.MAX_VALUE);
+        onLogin.accept(connection);
     }
 
     @Override

@@ -78,7 +78,8 @@ final class PopulatedBroker implements AutoCloseable {
                 new PasswordChecks(Runnable::run, new byte[32]),
                 BrokerFixture.TOKEN_SECRETS,
                 fixture.shards,
-                fixture.shardContext);
+                fixture.shardContext,
+                _ -> {});
         TOPICS.forEach((name, id) -> {
             if (!name.equals(SampleRequest.NAME) || existing.contains(ResourceType.TOPIC)) createTopic(name, id);
         });

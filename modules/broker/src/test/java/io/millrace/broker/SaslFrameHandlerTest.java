@@ -83,7 +83,8 @@ class SaslFrameHandlerTest {
                 new PasswordChecks(Runnable::run, new byte[32]),
                 BrokerFixture.TOKEN_SECRETS,
                 fixture.shards,
-                fixture.shardContext);
+                fixture.shardContext,
+                _ -> {});
     }
 
     private Promise<OutboundFrame> send(TestFrame frame) {

@@ -20,7 +20,7 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
-            case NoSuchQueue _, NoSuchNode _, Conflict _, OutOfRange _ -> false;
+            case NoSuchQueue _, NoSuchNode _, Conflict _, OutOfRange _, SessionEnded _ -> false;
             case NoSuchUser _, NoSuchSetting _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
@@ -237,4 +237,12 @@ public sealed interface Failure {
     ///
     /// @param hasKey whether it has an idempotency key, which makes it safe to send it again
     record Unconfirmed(String detail, boolean hasKey) implements Failure {}
+
+    /// The session of an HTTP client has ended during a request, usually because its login has.
+    record SessionEnded() implements Failure {
+        @Override
+        public String detail() {
+            return "the login has expired, or was ended";
+        }
+    }
 }

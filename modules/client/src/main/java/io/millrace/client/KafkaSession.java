@@ -25,6 +25,24 @@ public interface KafkaSession extends RequestSender {
         return Set.of();
     }
 
+    /// False after its login has ended, or its connection has closed: then it is of no use to repeat a request.
+    default boolean isOpen() throws InterruptedException {
+        return true;
+    }
+
+    /// A request that waits calls this about once a second.
+    ///
+    /// @throws ClientException with [Failure.SessionEnded] if the session can send no more requests
+    default void requireOpen() throws ClientException, InterruptedException {
+        if (!isOpen()) throw new ClientException(new Failure.SessionEnded());
+    }
+
+    /// Sends as the same user even if the login has ended. Only for leaving a group, whose other members would
+    /// otherwise wait for a timeout.
+    default RequestSender forLeaving() {
+        return this;
+    }
+
     /// Where it is.
     InetAddress address();
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +112,11 @@ public final class ConnectionState {
     /// Whether the client has logged in as a user with a password in the metadata.
     public boolean isStoredUser() {
         return login != null && login.isStoredUser();
+    }
+
+    /// The console session with which the client has logged in, if any.
+    public @Nullable Uuid consoleSession() {
+        return login == null ? null : login.consoleSession();
     }
 
     /// Why the client has to log in, or to log in again; empty if it need not.

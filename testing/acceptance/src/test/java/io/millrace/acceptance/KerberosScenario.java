@@ -41,11 +41,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Logs in with tickets of a real KDC. Each user may use only the topic with its own name, so the topics that a
 /// client sees tell who it is.
 @Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ResourceLock(Kdc.REALM)
 class KerberosScenario {
 
     private static final String RULES = "sasl.kerberos.principal.to.local.rules";

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Links log in at Apache Kafka with tickets of a real KDC and tokens of a real OpenID Connect server, from the
 /// files that other clients use. Kafka ends each session after two seconds.
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Weight(2)
+@ResourceLock(Kdc.REALM)
 class SourceLoginScenario {
 
     private static final Duration SESSION = Duration.ofSeconds(2);

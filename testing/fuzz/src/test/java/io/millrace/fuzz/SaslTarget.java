@@ -94,7 +94,7 @@ final class SaslTarget implements FuzzTarget {
         var token = new DelegationToken(TOKEN_ID, "User:ann", "User:ann", List.of(), times);
         var none = ClusterImage.EMPTY.accessControl();
         return new AccessControlImage(
-                Map.of(), credentials, none.acls(), none.exceededDiskQuotas(), Map.of(TOKEN_ID, token));
+                Map.of(), credentials, none.acls(), none.exceededDiskQuotas(), Map.of(TOKEN_ID, token), Map.of());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.broker.security;
 
+import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DelegationTokenSettings;
 import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
@@ -9,8 +10,11 @@ import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse.DelegationTokenChanged;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.LoginCommand;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.model.Promise;
+import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.Quorum;
@@ -19,6 +23,7 @@ import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.request.login.DelegationTokenSecrets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,7 +101,7 @@ public final class DelegationTokenHandlers {
                 newIds.get(), client.toString(), isStoredUser, owner.toString(), renewers, lifetime);
         return change(
                 context,
-                command,
+                withGroups(context, command),
                 token -> createdToken(context, owner)
                         .setIssueTimestampMs(token.times().createdMs())
                         .setExpiryTimestampMs(token.times().expiryMs())
@@ -104,6 +109,24 @@ public final class DelegationTokenHandlers {
                         .setTokenId(token.id().toString())
                         .setHmac(secrets.secretOf(token.id())),
                 code -> refusedCreation(context, code, owner));
+    }
+
+    private ControllerCommand withGroups(RequestContext context, CreateDelegationToken command) {
+        if (!context.image().level().includes(ClusterLevel.STORED_LOGINS)) return command;
+        return new LoginCommand.CreateTokenWithGroups(
+                command,
+                groupsOf(context, command.owner()),
+                context.connectionState().consoleSession());
+    }
+
+    /// Only a login shows the groups of a user. A user with a password can log in without groups.
+    private List<String> groupsOf(RequestContext context, String owner) {
+        if (owner.equals(context.principal().toString()))
+            return List.copyOf(context.connectionState().userGroups());
+        var image = context.image();
+        boolean readsGroups =
+                !configs.serverValues(image).get(AccessSettings.GROUPS_CLAIM).isEmpty();
+        return readsGroups && !image.accessControl().hasPassword(owner) ? List.of(Client.UNKNOWN_GROUPS) : List.of();
     }
 
     /// The user for whom the client creates a token; nothing if that is the client.
@@ -124,7 +147,7 @@ public final class DelegationTokenHandlers {
 
     /// Why the client may not create this token, in the order of Kafka's checks; NONE if it may.
     private Errors findRefusal(RequestContext context, CreateDelegationTokenRequestData request, KafkaPrincipal owner) {
-        if (!mayUseTokens(context)) return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+        if (!mayUseTokens(context) || isRestrictedByGroup(context)) return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
         boolean isAllowed = owner.equals(context.principal())
                 || context.access().allows(Operation.CREATE_TOKENS, ResourceType.USER, owner.toString());
         if (!isAllowed) return Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
@@ -143,12 +166,11 @@ public final class DelegationTokenHandlers {
     /// With a token one could otherwise get further ones, and never lose the access.
     private static boolean mayUseTokens(RequestContext context) {
         var client = context.principal();
-        return !client.equals(KafkaPrincipal.ANONYMOUS)
-                && !client.tokenAuthenticated()
-                && !isRestrictedByGroup(context);
+        return !client.equals(KafkaPrincipal.ANONYMOUS) && !client.tokenAuthenticated();
     }
 
-    /// A delegation token has no groups, so it would escape their denials. Administrators can remove denials.
+    /// A token of another owner, or from before [ClusterLevel#STORED_LOGINS], would escape the denials of the
+    /// client's groups. So such a client may only list and revoke tokens. Administrators can remove denials.
     private static boolean isRestrictedByGroup(RequestContext context) {
         var acls = context.image().accessControl().acls();
         boolean hasDenial = context.connectionState().userGroups().stream()
@@ -181,6 +203,7 @@ public final class DelegationTokenHandlers {
         return changeExpiry(
                 context,
                 request.hmac(),
+                /* isRevocation= */ false,
                 (id, client) -> new RenewDelegationToken(
                         id,
                         client,
@@ -192,13 +215,24 @@ public final class DelegationTokenHandlers {
 
     public Promise<ExpireDelegationTokenResponseData> expire(
             RequestContext context, ExpireDelegationTokenRequestData request) {
+        boolean isRevocation = request.expiryTimePeriodMs() <= 0;
         return changeExpiry(
                 context,
                 request.hmac(),
-                (id, client) -> new ExpireDelegationToken(id, client, request.expiryTimePeriodMs()),
+                isRevocation,
+                (id, client) -> new ExpireDelegationToken(
+                        id, isRevocation ? revoker(context, id) : client, request.expiryTimePeriodMs()),
                 (code, expiryMs) -> new ExpireDelegationTokenResponseData()
                         .setErrorCode(code.code())
                         .setExpiryTimestampMs(expiryMs));
+    }
+
+    /// An administrator revokes a token in the name of its owner.
+    private static String revoker(RequestContext context, Uuid id) {
+        var token = context.image().accessControl().delegationTokens().get(id);
+        return token != null && context.access().allowsInCluster(Operation.ALTER)
+                ? token.owner()
+                : context.principal().toString();
     }
 
     /// @param command  the command for the token with this id, by this client
@@ -206,12 +240,15 @@ public final class DelegationTokenHandlers {
     private <R> Promise<R> changeExpiry(
             RequestContext context,
             byte[] secret,
+            boolean isRevocation,
             BiFunction<Uuid, String, ControllerCommand> command,
             BiFunction<Errors, Long, R> response) {
         Function<Errors, R> refused = code -> response.apply(context.countError(code), NO_TIMESTAMP);
         var refusal = findRefusal(context);
         if (refusal != Errors.NONE) return Promise.completed(refused.apply(refusal));
-        var id = secrets.find(secret);
+        if (!isRevocation && isRestrictedByGroup(context))
+            return Promise.completed(refused.apply(Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED));
+        var id = isRevocation ? secrets.findToRevoke(secret) : secrets.find(secret);
         if (id.isEmpty()) return Promise.completed(refused.apply(Errors.DELEGATION_TOKEN_NOT_FOUND));
         return change(
                 context,
@@ -262,7 +299,7 @@ public final class DelegationTokenHandlers {
                         .collect(Collectors.toSet());
         return Promise.completed(response.setTokens(context.image().accessControl().delegationTokens().values().stream()
                 .filter(token -> owners == null || token.principals().stream().anyMatch(owners::contains))
-                .filter(token -> maySee(context, token))
+                .filter(token -> maySee(context, token) || context.access().allowsInCluster(Operation.ALTER))
                 .map(token -> describe(context, token))
                 .toList()));
     }
@@ -278,6 +315,7 @@ public final class DelegationTokenHandlers {
     }
 
     private DescribedDelegationToken describe(RequestContext context, DelegationToken token) {
+        boolean showsSecret = maySee(context, token) && !isRestrictedByGroup(context);
         var described = new DescribedDelegationToken()
                 .setPrincipalType(typeOf(token.owner()))
                 .setPrincipalName(nameOf(token.owner()))
@@ -285,7 +323,7 @@ public final class DelegationTokenHandlers {
                 .setExpiryTimestamp(token.times().expiryMs())
                 .setMaxTimestamp(token.times().maxExpiryMs())
                 .setTokenId(token.id().toString())
-                .setHmac(secrets.secretOf(token.id()))
+                .setHmac(showsSecret ? secrets.secretOf(token.id()) : DelegationTokenSecrets.handleOf(token.id()))
                 .setRenewers(token.renewers().stream()
                         .map(renewer -> new DescribedDelegationTokenRenewer()
                                 .setPrincipalType(typeOf(renewer))

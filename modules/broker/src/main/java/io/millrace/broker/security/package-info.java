@@ -4,7 +4,7 @@
 /// handlers respond as a Kafka broker without them, so that clients and tools see the reason.
 ///
 /// - **Authentication** [SaslHandlers], [ScramCredentialsHandler], [AlterScramCredentialsHandler].
-/// - **Delegation tokens** [DelegationTokenHandlers], [ExpiredTokenDeletion].
+/// - **Delegation tokens** [DelegationTokenHandlers], [ExpiredTokenDeletion], [OwnerGroups].
 /// - **Access control** [AclHandlers], [LastAdministratorCheck], [AccessQuestionHandler], [RedriveCheckHandler].
 ///   Which rights other requests need is in
 ///   `broker.access`.

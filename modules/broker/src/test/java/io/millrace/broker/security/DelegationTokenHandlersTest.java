@@ -253,4 +253,17 @@ class DelegationTokenHandlersTest {
         assertEquals(5_000, token.expiryTimestampMs() - token.issueTimestampMs());
         assertEquals(9_000, token.maxTimestampMs() - token.issueTimestampMs());
     }
+
+    @Test
+    void anAdministratorRevokesATokenWithoutLearningItsSecret() {
+        byte[] secret = create(ADA, 3, ofOwner(null)).hmac();
+        allow(BOB, Operation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+        byte[] handle = describe(BOB, ADA).getFirst().hmac();
+
+        assertEquals(16, handle.length);
+        assertEquals(Errors.DELEGATION_TOKEN_OWNER_MISMATCH, renewalError(BOB, secret));
+        assertEquals(Errors.DELEGATION_TOKEN_OWNER_MISMATCH, expiryError(CLEO, handle));
+        assertEquals(Errors.NONE, expiryError(BOB, handle));
+        assertEquals(List.of(), describe(ADA, null));
+    }
 }

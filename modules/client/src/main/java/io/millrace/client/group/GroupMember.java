@@ -6,6 +6,7 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.client.read.MessageSource;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.StoredMessage;
@@ -89,6 +90,7 @@ public final class GroupMember {
             throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         var wakeup = new Wakeup();
+        session.requireOpen();
         begin(session, newOptions, wakeup);
         while (true) {
             var messages = read(max, wakeup);
@@ -206,7 +208,7 @@ public final class GroupMember {
     }
 
     private static ConsumerGroupHeartbeatResponseData send(
-            CoordinatorRequests coordinator, KafkaSession kafka, ConsumerGroupHeartbeatRequestData request)
+            CoordinatorRequests coordinator, RequestSender kafka, ConsumerGroupHeartbeatRequestData request)
             throws IOException, InterruptedException {
         return coordinator.send(kafka, Call.of(request), response -> Errors.forCode(response.errorCode()));
     }
@@ -294,7 +296,7 @@ public final class GroupMember {
     public synchronized void leave() throws InterruptedException {
         if (!membership.hasJoined()) return;
         try {
-            var _ = send(membership.leave());
+            var _ = send(coordinator, kafka.forLeaving(), membership.leave());
         } catch (IOException e) {
             // the coordinator removes the member after its session
             LOG.debug("member {} of group {} could not leave", key.memberId(), key.group(), e);

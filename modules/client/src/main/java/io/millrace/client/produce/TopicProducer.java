@@ -201,9 +201,9 @@ public final class TopicProducer {
         }
     }
 
-    private void onUnanswered(MessageBatch batch, UnansweredException failure) {
+    private void onUnanswered(MessageBatch batch, UnansweredException failure) throws InterruptedException {
         batch.setMayBeWritten();
-        if (batch.producer() != null && hasTime()) return;
+        if (batch.producer() != null && hasTime() && kafka.isOpen()) return;
         var outcome = unanswered("the cluster did not answer: " + failure.getMessage());
         for (int index : batch.indexes()) outcomes.set(index, outcome);
         batches.remove(batch.partition().index());

@@ -34,6 +34,7 @@ public final class NewRecords {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(200);
+    private static final long LOGIN_CHECK_NS = Duration.ofSeconds(1).toNanos();
 
     /// A request that waits; each object is one.
     private static final class Waiter {
@@ -81,12 +82,16 @@ public final class NewRecords {
 
     private void awaitRecords(
             KafkaSession kafka, String topic, Map<Integer, Long> endOffsets, Wakeup wakeup, Duration timeout)
-            throws InterruptedException {
+            throws ClientException, InterruptedException {
         var waiter = new Waiter(wakeup, Map.copyOf(endOffsets));
         var byLeader = PartitionLeaders.group(kafka, topic, endOffsets.keySet());
         byLeader.forEach((leader, partitions) -> add(leader, topic, partitions, waiter));
         try {
-            wakeup.await(timeout);
+            for (long leftNs = timeout.toNanos(); leftNs > 0; leftNs -= LOGIN_CHECK_NS) {
+                boolean isWoken = wakeup.await(Duration.ofNanos(Math.min(leftNs, LOGIN_CHECK_NS)));
+                kafka.requireOpen();
+                if (isWoken) break;
+            }
         } finally {
             byLeader.forEach((leader, partitions) -> remove(leader, topic, partitions, waiter));
         }

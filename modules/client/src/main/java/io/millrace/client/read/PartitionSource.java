@@ -55,6 +55,7 @@ public final class PartitionSource implements MessageSource {
         long deadlineNs = startNs + timeout.toNanos();
         long electionEndNs = startNs + MAX_ELECTION.toNanos();
         while (true) {
+            kafka.requireOpen();
             beginPartitions(Map.of());
             var messages = reader.read(kafka, max);
             if (kafka.image()

@@ -14,9 +14,10 @@ public final class Wakeup {
         if (calls.availablePermits() == 0) calls.release();
     }
 
-    /// Waits until somebody calls [#wake], or for `timeout`.
-    public void await(Duration timeout) throws InterruptedException {
-        var _ = calls.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    /// Waits until somebody calls [#wake], or for `timeout`. Returns whether somebody has.
+    public boolean await(Duration timeout) throws InterruptedException {
+        boolean isWoken = calls.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
         calls.drainPermits();
+        return isWoken;
     }
 }

@@ -3,13 +3,16 @@ package io.millrace.client.security;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
+import org.apache.kafka.common.message.DescribeDelegationTokenResponseData.DescribedDelegationToken;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,7 +25,14 @@ public final class Tokens {
 
     /// @param secret      in base64, as Kafka's tools print it
     /// @param maxExpiryMs up to when it can be renewed
-    public record Token(String id, String owner, String secret, long expiryMs, long maxExpiryMs) {
+    /// @param renewers    the principals that may renew and revoke it, with that of the owner
+    public record Token(
+            String id, String owner, String secret, long expiryMs, long maxExpiryMs, List<String> renewers) {
+
+        /// A user who may only revoke the token gets its id instead.
+        private boolean hasSecret() {
+            return hmac().length > 2 * Long.BYTES;
+        }
 
         private byte[] hmac() {
             return Base64.getDecoder().decode(secret);
@@ -42,6 +52,13 @@ public final class Tokens {
             return "renew " + token;
         }
 
+        /// For a dry run. A real run leaves the refusal to the cluster, which writes it to the audit log.
+        public void requirePossible(String user, long nowMs) throws ClientException {
+            if (token.expiryMs() < nowMs) check(Errors.DELEGATION_TOKEN_EXPIRED.code());
+            if (!token.renewers().contains(user)) check(Errors.DELEGATION_TOKEN_OWNER_MISMATCH.code());
+            if (!token.hasSecret()) check(Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code());
+        }
+
         @Override
         public void run(RequestSender kafka) throws IOException, InterruptedException {
             var request =
@@ -51,7 +68,14 @@ public final class Tokens {
     }
 
     /// Ends a token, and the logins with it.
-    public record Revoke(Token token) implements Step {
+    ///
+    /// @param user the principal that asks for it
+    public record Revoke(Token token, String user) implements Step {
+
+        @Override
+        public List<Permission> permissions() {
+            return token.renewers().contains(user) ? List.of() : Acls.ALTER_CLUSTER;
+        }
 
         @Override
         public String description() {
@@ -74,7 +98,12 @@ public final class Tokens {
         check(token.errorCode());
         var secret = Base64.getEncoder().encodeToString(token.hmac());
         return new Token(
-                token.tokenId(), token.principalName(), secret, token.expiryTimestampMs(), token.maxTimestampMs());
+                token.tokenId(),
+                token.principalName(),
+                secret,
+                token.expiryTimestampMs(),
+                token.maxTimestampMs(),
+                List.of(kafka.user()));
     }
 
     /// The tokens that the user may see.
@@ -87,7 +116,15 @@ public final class Tokens {
                         token.principalName(),
                         Base64.getEncoder().encodeToString(token.hmac()),
                         token.expiryTimestamp(),
-                        token.maxTimestamp()))
+                        token.maxTimestamp(),
+                        renewersOf(token)))
+                .toList();
+    }
+
+    private static List<String> renewersOf(DescribedDelegationToken token) {
+        var renewers =
+                token.renewers().stream().map(renewer -> renewer.principalType() + ":" + renewer.principalName());
+        return Stream.concat(Stream.of(token.principalType() + ":" + token.principalName()), renewers)
                 .toList();
     }
 

@@ -86,6 +86,7 @@ final class Receive {
     private @Nullable LeasedMessages fetch() throws IOException, InterruptedException {
         LeasedMessages messages = null;
         try {
+            requests.kafka().requireOpen();
             messages = fetchPastGaps();
             return messages;
         } finally {
@@ -134,6 +135,8 @@ final class Receive {
         try {
             while (!added.isCalled() && !hasWorkerGone() && untilNs - System.nanoTime() > 0) {
                 wakeup.await(Duration.ofNanos(Math.min(untilNs - System.nanoTime(), CHECK_INTERVAL.toNanos())));
+                if (added.isCalled()) break; // the caller waits for the outcome of a fetch
+                requests.kafka().requireOpen();
                 var _ = assignedTopics();
                 entry.waiting().followLeaders(added);
             }

@@ -141,7 +141,8 @@ final class ShareMember {
                 .setMemberId(id)
                 .setMemberEpoch(memberEpoch)
                 .setSubscribedTopicNames(memberEpoch == LEAVING ? null : List.copyOf(key.topics()));
-        return coordinator.send(kafka, Call.of(request), response -> Errors.forCode(response.errorCode()));
+        var sender = memberEpoch == LEAVING ? kafka.forLeaving() : kafka;
+        return coordinator.send(sender, Call.of(request), response -> Errors.forCode(response.errorCode()));
     }
 
     private void leave() throws InterruptedException {

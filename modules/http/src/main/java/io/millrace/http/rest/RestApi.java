@@ -273,28 +273,58 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                 var headers = exchange.getRequestHeaders();
                 var request = new RestRequest(
                         session, match.parameters(), query, headers, body, ClientWatch.of(exchange)::start);
-                return match.entry().handle(request);
+                return run(match.entry(), request, exchange);
             });
         } catch (Problem problem) {
             return RestResponse.problem(problem);
-        } catch (ClientException e) {
-            return RestResponse.problem(Problem.of(e.failure()));
+
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return RestResponse.problem(Problem.of(new Failure.Stopping()));
-        } catch (UnansweredException e) {
-            var detail = "the cluster did not answer: " + e.getMessage();
-            return RestResponse.problem(
-                    isRead(exchange)
-                            ? Problem.unansweredRead(detail)
-                            : Problem.unanswered(
-                                    detail, exchange.getRequestHeaders().containsKey(Problem.IDEMPOTENCY_KEY)));
+
         } catch (TextTooLongException e) {
             return RestResponse.problem(Problem.invalid(String.valueOf(e.getMessage()), ""));
         } catch (RuntimeException e) {
             LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
             return RestResponse.problem(Problem.of(
                     500, "internal error", "the request failed unexpectedly", "the log of the node says why"));
+        }
+    }
+
+    /// If a request fails because its login has ended meanwhile, it gets status 401, whichever step has noticed.
+    private RestResponse run(RouteTable.Entry route, RestRequest request, HttpExchange exchange)
+            throws Problem, IOException, InterruptedException {
+        Problem problem;
+        try {
+            request.kafka().requireOpen(); // the body may have taken long
+            return route.handle(request);
+        } catch (Problem e) {
+            problem = e;
+        } catch (ClientException e) {
+            problem = e.failure() instanceof Failure.SessionEnded
+                    ? Problem.of(503, "not available now", "the session was closed", "repeat the request")
+                    : Problem.of(e.failure());
+        } catch (UnansweredException e) {
+            var detail = "the cluster did not answer: " + e.getMessage();
+            problem = isRead(exchange)
+                    ? Problem.unansweredRead(detail)
+                    : Problem.unanswered(detail, request.headers().containsKey(Problem.IDEMPOTENCY_KEY));
+        }
+        throw problem.status() == 503 || problem.status() == 504 ? orLoginRefusal(problem, exchange) : problem;
+    }
+
+    /// A session also closes while its credentials are valid, so only another login tells whether they still are.
+    private Problem orLoginRefusal(Problem problem, HttpExchange exchange) throws InterruptedException {
+        try {
+            var _ = sessions.open(Credentials.of(exchange));
+            return problem;
+        } catch (Problem refusal) {
+            if (refusal.status() != 401) return problem;
+            var ended = Problem.of(new Failure.SessionEnded());
+            return problem.status() == 504 && !isRead(exchange)
+                    ? ended.withNext(
+                            "log in again, and check before you repeat the request: it may have been carried out")
+                    : ended;
         }
     }
 

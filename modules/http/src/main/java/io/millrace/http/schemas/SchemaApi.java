@@ -115,7 +115,7 @@ public final class SchemaApi {
             var session = sessions.open(Credentials.of(exchange));
             BrowserRequests.checkName(exchange);
 
-            awaitQuota(session);
+            awaitQuota(session, exchange);
             return bodies.read(exchange, body -> respond(exchange, body, session));
         } catch (Problem problem) {
             return refusal(
@@ -140,8 +140,14 @@ public final class SchemaApi {
     }
 
     /// A request that costs nothing waits as long as the quotas of the client demand.
-    private static void awaitQuota(KafkaSession session) throws UnansweredException, InterruptedException {
-        session.send(Call.of(new MetadataRequestData().setTopics(List.of())), Duration.ofSeconds(30));
+    private void awaitQuota(KafkaSession session, HttpExchange exchange)
+            throws Problem, UnansweredException, InterruptedException {
+        try {
+            session.send(Call.of(new MetadataRequestData().setTopics(List.of())), Duration.ofSeconds(30));
+        } catch (UnansweredException e) {
+            var _ = sessions.open(Credentials.of(exchange)); // refuses a login that has ended meanwhile
+            throw e;
+        }
     }
 
     private RegistryReply respond(HttpExchange exchange, byte[] body, KafkaSession session)

@@ -3,7 +3,7 @@ package io.millrace.http.sso;
 import io.millrace.http.rest.route.Problem;
 import java.net.URI;
 
-/// The steps of a login at an identity provider. The browser keeps all state, so any node can serve any step.
+/// The steps of a login at an identity provider. The browser keeps the session, so any node can serve any step.
 ///
 /// Each step may block. Its [Problem] has status 401 if it is refused, and 503 if the provider fails.
 public interface SingleSignOn {
@@ -31,6 +31,6 @@ public interface SingleSignOn {
     /// Asks the provider whether the user may go on, and with which groups.
     Session renew(String ticket) throws Problem, InterruptedException;
 
-    /// Ends the renewals of a session. Returns the page that the browser opens next.
+    /// Ends a session at all nodes. Returns the page that the browser opens next.
     URI logout(String ticket) throws Problem, InterruptedException;
 }

@@ -37,6 +37,7 @@ import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.ClusterImage;
+import java.util.List;
 
 /// The controller's logic: decides which metadata records and which response follow from a command.
 ///
@@ -69,7 +70,8 @@ public final class Controller {
             case SetExceededDiskQuotas set -> QuotaRules.setExceededDiskQuotas(image, set);
             case CreateAcls create -> AclRules.create(image, create);
             case DeleteAcls delete -> AclRules.delete(image, delete);
-            case CreateDelegationToken create -> DelegationTokenRules.create(image, create, nowMs);
+            case CreateDelegationToken create -> DelegationTokenRules.create(image, create, List.of(), nowMs);
+            case LoginCommand login -> LoginRules.decide(image, login, nowMs);
             case RenewDelegationToken renew -> DelegationTokenRules.renew(image, renew, nowMs);
             case ExpireDelegationToken expire -> DelegationTokenRules.expire(image, expire, nowMs);
             case DeleteExpiredTokens() -> DelegationTokenRules.deleteExpired(image, nowMs);

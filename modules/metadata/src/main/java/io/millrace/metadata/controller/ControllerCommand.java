@@ -10,5 +10,6 @@ public sealed interface ControllerCommand
                 TopicCommand,
                 ConfigCommand,
                 AccessCommand,
+                LoginCommand,
                 StoreCommand,
                 LinkCommand {}

@@ -9,7 +9,6 @@ import io.millrace.metadata.controller.AccessCommand.DeleteExpiredTokens;
 import io.millrace.metadata.controller.AccessCommand.ExpireDelegationToken;
 import io.millrace.metadata.controller.AccessCommand.RenewDelegationToken;
 import io.millrace.metadata.controller.AccessCommand.SetExceededDiskQuotas;
-import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
 import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
 import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
 import io.millrace.metadata.controller.ClusterCommand.HashImage;
@@ -102,6 +101,7 @@ public final class ControllerCommandCodec {
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
             case UndoCommand _ -> ClusterLevel.UNDO;
+            case LoginCommand _ -> ClusterLevel.STORED_LOGINS;
             case TopicCommand.ChangeSplit _ -> ClusterLevel.SPLITS;
             case CreatePartitions create when GrowthCommandCodec.asksForOrder(create) -> ClusterLevel.SPLITS;
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
@@ -345,22 +345,11 @@ public final class ControllerCommandCodec {
                 out.list(prefixes, out::text);
                 yield 27;
             }
-            case CreateDelegationToken(
-                    var id,
-                    var client,
-                    boolean isStoredUser,
-                    var owner,
-                    var renewers,
-                    var lifetime) -> {
-                out.uuid(id);
-                out.text(client);
-                out.flag(isStoredUser);
-                out.text(owner);
-                out.list(renewers, out::text);
-                out.number(lifetime.maxMs());
-                out.number(lifetime.initialMs());
+            case CreateDelegationToken token -> {
+                LoginCommandCodec.write(token, out);
                 yield 28;
             }
+            case LoginCommand login -> LoginCommandCodec.write(login, out);
             case RenewDelegationToken(var id, var client, long periodMs) -> {
                 out.uuid(id);
                 out.text(client);
@@ -418,14 +407,8 @@ public final class ControllerCommandCodec {
             case 25 -> new CreateAcls(in.list(() -> CommandValueCodecs.newAcl(in)));
             case 26 -> new DeleteAcls(in.list(() -> AclCodec.filter(in)));
             case 27 -> new SetExceededDiskQuotas(in.list(in::text));
-            case 28 ->
-                new CreateDelegationToken(
-                        in.uuid(),
-                        in.text(),
-                        in.flag(),
-                        in.text(),
-                        in.list(in::text),
-                        new TokenLifetime(in.longNumber(), in.longNumber()));
+            case 28 -> LoginCommandCodec.token(in);
+            case 89, 90, 91 -> LoginCommandCodec.read(type, in);
             case 29 -> new RenewDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 30 -> new ExpireDelegationToken(in.uuid(), in.text(), in.longNumber());
             case 31 -> new DeleteExpiredTokens();

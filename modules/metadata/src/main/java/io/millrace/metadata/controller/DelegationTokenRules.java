@@ -32,13 +32,13 @@ final class DelegationTokenRules {
 
     private DelegationTokenRules() {}
 
-    static ControllerResult create(ClusterImage image, CreateDelegationToken command, long nowMs) {
+    static ControllerResult create(ClusterImage image, CreateDelegationToken command, List<String> groups, long nowMs) {
         if (!image.level().includes(ClusterLevel.MULTI_TENANCY)) return refusedByLevel();
         var tokens = image.accessControl().delegationTokens();
         var existing = tokens.get(command.id());
         // the command may arrive twice
         if (existing != null) return ControllerResult.responseOnly(new DelegationTokenChanged(existing));
-        if (command.isStoredUser() && !hasPassword(image, command.client()))
+        if (command.isStoredUser() && !image.accessControl().hasPassword(command.client()))
             return refused(Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, command.client() + " was deleted.");
         int nameChars = command.owner().length()
                 + command.renewers().stream().mapToInt(String::length).sum();
@@ -57,12 +57,8 @@ final class DelegationTokenRules {
         long maxExpiryMs = sum(nowMs, command.lifetime().maxMs());
         long expiryMs = Math.min(maxExpiryMs, sum(nowMs, command.lifetime().initialMs()));
         var times = new DelegationToken.Times(nowMs, expiryMs, maxExpiryMs);
-        return changed(new DelegationToken(command.id(), command.owner(), command.client(), command.renewers(), times));
-    }
-
-    private static boolean hasPassword(ClusterImage image, String principal) {
-        return image.accessControl().scramCredentials().keySet().stream()
-                .anyMatch(user -> principal.equals(user.principal()));
+        return changed(new DelegationToken(command.id(), command.owner(), command.client(), command.renewers(), times)
+                .withGroups(groups));
     }
 
     static ControllerResult renew(ClusterImage image, RenewDelegationToken command, long nowMs) {

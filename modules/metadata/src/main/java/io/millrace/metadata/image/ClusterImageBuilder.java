@@ -72,6 +72,7 @@ final class ClusterImageBuilder {
     private AccessControlImage accessControl;
     private @Nullable Map<Uuid, Acl> acls;
     private @Nullable Map<Uuid, DelegationToken> tokens;
+    private @Nullable Map<Uuid, Long> revokedSessions;
     private ViewsImage views;
     private Provenance provenance;
     private final RemoteLogs.Builder remoteLogs;
@@ -242,6 +243,9 @@ final class ClusterImageBuilder {
             }
             case DelegationTokenSet(var token) -> mutableTokens().put(token.id(), token);
             case DelegationTokenRemoved(var id) -> mutableTokens().remove(id);
+            case MetadataRecord.SessionRevoked(var id, long expiryMs) ->
+                mutableSessions().put(id, expiryMs);
+            case MetadataRecord.SessionExpired(var id) -> mutableSessions().remove(id);
             case ProducerIdsAllocated allocated -> {
                 long end = allocated.end();
                 check(end > properties.nextProducerId(), "producer ids up to " + end + " were already allocated");
@@ -314,6 +318,7 @@ final class ClusterImageBuilder {
 
     private AccessControlImage buildAccessControl() {
         var built = acls == null ? accessControl : accessControl.withAcls(new AclSet(acls));
+        if (revokedSessions != null) built = built.withRevokedSessions(revokedSessions);
         return tokens == null ? built : built.withDelegationTokens(tokens);
     }
 
@@ -429,6 +434,11 @@ final class ClusterImageBuilder {
     private Map<Uuid, DelegationToken> mutableTokens() {
         if (tokens == null) tokens = new LinkedHashMap<>(accessControl.delegationTokens());
         return tokens;
+    }
+
+    private Map<Uuid, Long> mutableSessions() {
+        if (revokedSessions == null) revokedSessions = new LinkedHashMap<>(accessControl.revokedSessions());
+        return revokedSessions;
     }
 
     private Map<Integer, Node> mutableNodes() {

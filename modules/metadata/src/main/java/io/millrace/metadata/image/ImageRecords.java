@@ -95,6 +95,8 @@ final class ImageRecords {
         sorted(image.accessControl().delegationTokens())
                 .values()
                 .forEach(token -> records.add(new DelegationTokenSet(token)));
+        sorted(image.accessControl().revokedSessions())
+                .forEach((id, expiryMs) -> records.add(new MetadataRecord.SessionRevoked(id, expiryMs)));
         sorted(image.owners())
                 .forEach((object, ownership) -> records.add(new MetadataRecord.OwnerSet(object, ownership)));
         return List.copyOf(records);

@@ -145,6 +145,14 @@ public sealed interface MetadataRecord {
     /// A delegation token has expired, or was revoked.
     record DelegationTokenRemoved(Uuid id) implements MetadataRecord {}
 
+    /// A console session has logged out.
+    ///
+    /// @param expiryMs when it would have expired at the latest
+    record SessionRevoked(Uuid id, long expiryMs) implements MetadataRecord {}
+
+    /// A revoked session has expired, and need not be remembered.
+    record SessionExpired(Uuid id) implements MetadataRecord {}
+
     /// A block of producer ids was allocated.
     ///
     /// @param node the node that got the block

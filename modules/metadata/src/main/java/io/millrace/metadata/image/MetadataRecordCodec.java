@@ -50,7 +50,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 46;
+    private static final int LAST_TYPE = 49;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -255,7 +255,18 @@ public final class MetadataRecordCodec {
             }
             case DelegationTokenSet(var token) -> {
                 ValueCodecs.write(token, out);
-                yield 23;
+                if (token.groups().isEmpty()) yield 23;
+                out.list(token.groups(), out::text);
+                yield 47;
+            }
+            case MetadataRecord.SessionRevoked(var id, long expiryMs) -> {
+                out.uuid(id);
+                out.number(expiryMs);
+                yield 48;
+            }
+            case MetadataRecord.SessionExpired(var id) -> {
+                out.uuid(id);
+                yield 49;
             }
             case DelegationTokenRemoved(var id) -> {
                 out.uuid(id);
@@ -417,6 +428,9 @@ public final class MetadataRecordCodec {
             case 44 -> new MetadataRecord.TopicLockSet(TopicLock.read(in), in.flag());
             case 45 -> new MetadataRecord.DeletionRecorded(Deletion.read(in));
             case 46 -> new MetadataRecord.SplitChanged(in.uuid(), ValueCodecs.split(in));
+            case 47 -> new DelegationTokenSet(ValueCodecs.delegationToken(in).withGroups(in.list(in::text)));
+            case 48 -> new MetadataRecord.SessionRevoked(in.uuid(), in.longNumber());
+            case 49 -> new MetadataRecord.SessionExpired(in.uuid());
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

@@ -242,6 +242,12 @@ class ControllerCommandCodecTest {
             new RenewDelegationToken(ID, "User:ada", Long.MAX_VALUE),
             new ExpireDelegationToken(ID, "User:ada", -1),
             new DeleteExpiredTokens(),
+            new LoginCommand.CreateTokenWithGroups(
+                    new CreateDelegationToken(ID, "User:a", false, "User:b", List.of(), new TokenLifetime(2, 1)),
+                    List.of("Group:c"),
+                    ID),
+            new LoginCommand.AddOwnerGroups("User:a", List.of("Group:c")),
+            new LoginCommand.RevokeSession(ID, 5),
             new ConfigCommand.SetOwners(List.of(
                     new OwnerChange(OwnedObject.topic("a"), "", new Ownership("o", "f", List.of("s"))),
                     new OwnerChange(OwnedObject.subject("b"), "o", null))),

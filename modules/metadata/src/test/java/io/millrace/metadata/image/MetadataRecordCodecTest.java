@@ -141,6 +141,12 @@ class MetadataRecordCodecTest {
                             new DelegationToken.Times(1_000, 2_000, 3_000))),
                     "170135" + "01020304050607081112131415161718" + "09557365723a616e6e61" + "09557365723a62656c61"
                             + "0109557365723a636c656f" + "d00f" + "a01f" + "f02e"),
+            Map.entry(
+                    new DelegationTokenSet(new DelegationToken(
+                            ID, "a", "b", List.of(), new DelegationToken.Times(1, 2, 3), List.of("c"))),
+                    "2f011b010203040506070811121314151617180161016200020406010163"),
+            Map.entry(new MetadataRecord.SessionRevoked(ID, 1), "3001110102030405060708111213141516171802"),
+            Map.entry(new MetadataRecord.SessionExpired(ID), "31011001020304050607081112131415161718"),
             Map.entry(new DelegationTokenRemoved(ID), "18011001020304050607081112131415161718"),
             Map.entry(
                     new ViewCreated(new TopicView("eu", ID, new Uuid(1, 2), TopicViewTest.filter("a = 'b'"))),

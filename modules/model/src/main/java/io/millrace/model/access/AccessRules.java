@@ -46,8 +46,12 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
     /// The same client with only the groups that can influence a decision. A token may have hundreds of others.
     public Client withRelevantGroups(AclSet acls, Client client) {
         var relevant = new TreeSet<String>();
-        for (var group : client.groups())
-            if (superUsers.contains(group) || !acls.ofUserGroup(group).isEmpty()) relevant.add(group);
+        for (var group : client.groups()) {
+            var principal = Client.principalOf(group);
+            if (superUsers.contains(group)
+                    || principal.equals(Client.UNKNOWN_GROUPS)
+                    || !acls.ofUserGroup(principal).isEmpty()) relevant.add(group);
+        }
         return new Client(client.principal(), client.host(), relevant);
     }
 

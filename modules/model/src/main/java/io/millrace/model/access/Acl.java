@@ -48,7 +48,10 @@ public record Acl(
     ///
     /// Only permissions include other operations: who is denied to read may still see the resource.
     boolean appliesTo(Client client, Operation requested) {
-        if (!client.hasPrincipal(principal) && !principal.equals(ANYONE)) return false;
+        boolean isNamed = client.hasPrincipal(principal)
+                || principal.equals(ANYONE)
+                || (!isAllowing() && isForUserGroup() && client.hasDenyOnly(principal));
+        if (!isNamed) return false;
         if (!host.equals(ANY_HOST) && !host.equals(client.host())) return false;
         return isAllowing() ? operation.includes(requested) : operation == requested || operation == Operation.ALL;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.broker.InProcessConnection;
 import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.client.TextTooLongException;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.plan.Permission;
@@ -15,6 +16,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.access.Operation;
+import io.millrace.net.FrameHandler;
 import io.millrace.node.cluster.ResponseWait;
 import io.millrace.rpc.KafkaFrames;
 import io.millrace.rpc.RpcResult;
@@ -85,11 +87,17 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     private volatile @Nullable Granted granted;
 
     private final InProcessConnection connection;
+    private final FrameHandler withoutLogin;
     private final Cluster cluster;
     private volatile boolean isClosed;
 
     /// Null until the thread of a request asks for it.
     private volatile @Nullable CompletableFuture<User> loggedInUser;
+
+    /// For how long after `openedNs` the login is valid at least. Written before other threads get the session.
+    private long lifetimeNs = Long.MAX_VALUE;
+
+    private final long openedNs;
 
     /// When the connection was last found usable.
     private volatile long checkedNs;
@@ -100,27 +108,34 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     /// Written by the threads that use the session, and read by the one that closes idle sessions.
     private volatile long lastUseNs;
 
-    HttpSession(InProcessConnection connection, Cluster cluster) {
+    /// @param withoutLogin handles the requests of clients that need no login
+    HttpSession(InProcessConnection connection, FrameHandler withoutLogin, Cluster cluster) {
+        this.withoutLogin = withoutLogin;
         this.connection = connection;
         this.cluster = cluster;
         this.lastUseNs = cluster.clock().monotonicNs();
         this.checkedNs = lastUseNs;
+        this.openedNs = lastUseNs;
         this.checkedUsers = cluster.image().get().accessControl();
     }
 
     /// Logs in with a mechanism that has one message.
     void login(String mechanism, byte[] message) throws Problem, InterruptedException {
         try {
-            var handshake = send(Call.of(new SaslHandshakeRequestData().setMechanism(mechanism)), LOGIN_TIMEOUT);
+            var handshake =
+                    exchange(nodeId(), Call.of(new SaslHandshakeRequestData().setMechanism(mechanism)), LOGIN_TIMEOUT);
             if (handshake.errorCode() != Errors.NONE.code())
                 throw HttpSessions.unauthorized("this node accepts only " + handshake.mechanisms());
-            var response = send(Call.of(new SaslAuthenticateRequestData().setAuthBytes(message)), LOGIN_TIMEOUT);
+            var response =
+                    exchange(nodeId(), Call.of(new SaslAuthenticateRequestData().setAuthBytes(message)), LOGIN_TIMEOUT);
             // a refused token has an error in its content only, and the client would confirm that
             if (response.errorCode() != Errors.NONE.code() || response.authBytes().length > 0)
                 throw HttpSessions.unauthorized(
                         response.authBytes().length > 0
                                 ? "the token was refused; the log of the node says why"
                                 : String.valueOf(response.errorMessage()));
+            if (response.sessionLifetimeMs() > 0)
+                lifetimeNs = TimeUnit.MILLISECONDS.toNanos(response.sessionLifetimeMs());
         } catch (UnansweredException e) {
             throw Problem.of(
                     503, "not available now", "the login could not be checked: " + e.getMessage(), "retry later");
@@ -149,9 +164,10 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // another object after each change
     boolean isUsable(long nowNs) throws InterruptedException {
         var users = image().accessControl();
-        if (isClosed || (nowNs - checkedNs < CHECK_INTERVAL_NS && users == checkedUsers)) return !isClosed;
+        boolean isRecent = nowNs - checkedNs < CHECK_INTERVAL_NS && nowNs - openedNs < lifetimeNs;
+        if (isClosed || (isRecent && users == checkedUsers)) return !isClosed;
         try {
-            isClosed = !connection.isUsable(nowNs).get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            if (!connection.isUsable(nowNs).get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) isClosed = true;
             checkedNs = nowNs;
             checkedUsers = users;
         } catch (ExecutionException | TimeoutException e) {
@@ -159,6 +175,32 @@ final class HttpSession implements KafkaSession, AutoCloseable {
             isClosed = true;
         }
         return !isClosed;
+    }
+
+    @Override
+    public boolean isOpen() throws InterruptedException {
+        return isUsable(cluster.clock().monotonicNs());
+    }
+
+    @Override
+    public RequestSender forLeaving() {
+        return new RequestSender() {
+            @Override
+            public int nodeId() {
+                return cluster.nodeId();
+            }
+
+            @Override
+            public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
+                    throws UnansweredException, InterruptedException {
+                var user = awaitUser();
+                var client = new InProcessConnection.Client(connection.remoteAddress(), "", cluster.listener());
+                try (var other = InProcessConnection.ofUser(
+                        withoutLogin, connection.loop(), client, user.principal(), user.groups())) {
+                    return new HttpSession(other, withoutLogin, cluster).exchange(node, call, timeout);
+                }
+            }
+        };
     }
 
     @Override
@@ -230,7 +272,12 @@ final class HttpSession implements KafkaSession, AutoCloseable {
             throws UnansweredException, InterruptedException {
         long nowNs = cluster.clock().monotonicNs();
         lastUseNs = nowNs;
-        if (node != cluster.nodeId() && !isUsable(nowNs)) throw new UnansweredException("the login has ended");
+        if (!isUsable(nowNs)) throw new UnansweredException("the login has ended");
+        return exchange(node, call, timeout);
+    }
+
+    private <R extends ApiMessage> R exchange(int node, Call<R> call, Duration timeout)
+            throws UnansweredException, InterruptedException {
         var frame = encode(call.api(), call.version(), call.request());
         boolean isPoll = call.request() instanceof ShareFetchRequestData fetch && fetch.maxWaitMs() > 0;
         var requests = isPoll ? cluster.polls() : cluster.requests();

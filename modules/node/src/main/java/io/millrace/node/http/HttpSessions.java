@@ -166,7 +166,8 @@ final class HttpSessions implements KafkaSessions {
     }
 
     private HttpSession connect(Credentials credentials, FrameHandler handler) {
-        return new HttpSession(InProcessConnection.open(handler, nextLoop(), clientOf(credentials)), cluster);
+        return new HttpSession(
+                InProcessConnection.open(handler, nextLoop(), clientOf(credentials)), handlers.anonymous(), cluster);
     }
 
     /// The user is known at once, because the first request of the session may go to another node.
@@ -179,6 +180,7 @@ final class HttpSessions implements KafkaSessions {
         }
         return new HttpSession(
                 InProcessConnection.ofUser(handlers.anonymous(), nextLoop(), clientOf(credentials), user, Set.of()),
+                handlers.anonymous(),
                 cluster);
     }
 

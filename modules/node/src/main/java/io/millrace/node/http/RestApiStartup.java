@@ -31,6 +31,7 @@ import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.listener.ListenerLogins;
 import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.node.sso.OidcLogin;
+import io.millrace.node.sso.StoredRevocations;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.tls.ListenerTls;
@@ -116,7 +117,8 @@ public final class RestApiStartup {
     /// The console's single sign-on; empty if the settings name no provider.
     public Optional<OidcLogin> singleSignOn(ClusterKey key) throws StartupException {
         return OidcSettings.isEnabled(config.values())
-                ? Optional.of(new OidcLogin(config.values(), key, clock))
+                ? Optional.of(new OidcLogin(
+                        config.values(), key, new StoredRevocations(peers.quorum(), loops.getFirst()), clock))
                 : Optional.empty();
     }
 

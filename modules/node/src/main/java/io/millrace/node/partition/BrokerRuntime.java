@@ -6,6 +6,7 @@ import io.millrace.broker.KafkaFrameHandler;
 import io.millrace.broker.SaslFrameHandler;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.security.ExpiredTokenDeletion;
+import io.millrace.broker.security.OwnerGroups;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
@@ -187,8 +188,14 @@ public record BrokerRuntime(
                 links,
                 handler,
                 handler.forNodes(),
-                (logins, checks) ->
-                        new SaslFrameHandler(handler, logins, checks, config.tokenSecrets(), shards, context),
+                (logins, checks) -> new SaslFrameHandler(
+                        handler,
+                        logins,
+                        checks,
+                        config.tokenSecrets(),
+                        shards,
+                        context,
+                        new OwnerGroups(quorum)::onLoggedIn),
                 apis.replicationHandlers());
     }
 

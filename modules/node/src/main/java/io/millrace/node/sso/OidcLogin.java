@@ -2,6 +2,7 @@ package io.millrace.node.sso;
 
 import static io.millrace.node.sso.OidcProvider.refusal;
 
+import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
@@ -31,25 +32,43 @@ import io.millrace.request.login.TokenVerifier.Result.Unknown;
 import io.millrace.request.login.TokenVerifier.Result.Valid;
 import io.millrace.rpc.ClusterKey;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Logs users in with OpenID Connect's authorization code flow and PKCE.
 ///
-/// A node remembers nothing: tickets and session tokens are encrypted with keys derived from the cluster's key.
+/// The cluster remembers only logouts. Tickets and session tokens are encrypted with keys derived from its key.
 public final class OidcLogin implements SingleSignOn, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OidcLogin.class);
 
     /// For how long a user may stay on the provider's login page.
     private static final Duration ATTEMPT_LIFETIME = Duration.ofMinutes(15);
 
-    /// A session token cannot be revoked, so it expires after this time even if the ID token lasts longer.
+    /// The provider is asked again after this time, even if its tokens last longer.
     private static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(1);
 
-    /// A session that is not renewed within this time needs a new login.
+    /// A session that gets no new ID token within this time needs a new login.
     private static final Duration RENEWAL_LIFETIME = Duration.ofDays(1);
 
+    /// What the ticket of a session holds.
+    ///
+    /// @param idToken      the latest, which was verified
+    /// @param refreshToken empty if there is none
+    /// @param remaining    for how long the ticket is valid
+    private record Renewal(Uuid session, JWT idToken, JWTClaimsSet claims, String refreshToken, Duration remaining) {}
+
     private final OidcClient client;
+    private final RevokedSessions revoked;
     private final UserClaims userClaims;
     private final Duration clockSkew;
     private final Clock clock;
@@ -61,8 +80,10 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
     /// Does not contact the provider, so a node starts while the provider is down.
     ///
     /// @throws StartupException when a setting is missing or invalid
-    public OidcLogin(ConfigValues values, ClusterKey key, Clock clock) throws StartupException {
+    public OidcLogin(ConfigValues values, ClusterKey key, RevokedSessions revoked, Clock clock)
+            throws StartupException {
         this.clock = clock;
+        this.revoked = revoked;
         client = OidcClient.read(values);
         userClaims = UserClaims.of(values, TlsSettings.HTTP);
         clockSkew = Duration.ofSeconds(Math.max(
@@ -73,7 +94,7 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
                 String.join(" ", client.issuer().toString(), client.id(), userClaims.user(), userClaims.groups());
         attempts = new ClaimsCipher(key.derive("console logins " + settings), clock);
         renewals = new ClaimsCipher(key.derive("console renewals " + settings), clock);
-        sessionTokens = new SessionTokens(new ClaimsCipher(key.derive("console sessions " + settings), clock));
+        sessionTokens = new SessionTokens(new ClaimsCipher(key.derive("console sessions " + settings), clock), revoked);
         requests = new ProviderRequests();
     }
 
@@ -96,7 +117,10 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
         var provider = OidcProvider.discover(client, requests);
         var tokens = provider.redeem(
                 new AuthorizationCodeGrant(code, client.console(), new CodeVerifier(attempt.text("verifier"))));
-        return session(provider.verify(tokens.getIDToken(), new Nonce(attempt.text("nonce")), clockSkew), tokens, "");
+        var idToken = tokens.getIDToken();
+        if (idToken == null) throw refusal("the identity provider has sent no ID token");
+        var claims = provider.verify(idToken, new Nonce(attempt.text("nonce")), clockSkew);
+        return session(provider, tokens, new Renewal(idOf(idToken.serialize()), idToken, claims, "", RENEWAL_LIFETIME));
     }
 
     private AuthorizationCode codeIn(String query, State expected) throws Problem {
@@ -118,52 +142,112 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
 
     @Override
     public Session renew(String ticket) throws Problem, InterruptedException {
-        var renewal = renewal(ticket);
-        var refreshToken = renewal.text("refresh_token");
-        if (refreshToken.isEmpty()) throw refusal("the session has expired");
+        var last = renewal(ticket);
+        if (revoked.contains(last.session())) throw refusal("the session has logged out");
+        if (last.refreshToken().isEmpty()) throw refusal("the session has expired");
         var provider = OidcProvider.discover(client, requests);
-        var tokens = provider.redeem(new RefreshTokenGrant(new RefreshToken(refreshToken)));
-        var claims = provider.verify(tokens.getIDToken(), null, clockSkew);
-        if (!claims.getSubject().equals(renewal.text("subject"))) throw refusal("the new ID token is of another user");
-        return session(claims, tokens, refreshToken);
+        var tokens = provider.redeem(new RefreshTokenGrant(new RefreshToken(last.refreshToken())));
+        var idToken = tokens.getIDToken();
+        if (idToken == null) return session(provider, tokens, last); // OpenID Connect Core, 12.2
+        var claims = provider.verify(idToken, null, clockSkew);
+        if (!claims.getSubject().equals(last.claims().getSubject()))
+            throw refusal("the new ID token is of another user");
+        return session(
+                provider, tokens, new Renewal(last.session(), idToken, claims, last.refreshToken(), RENEWAL_LIFETIME));
     }
 
     @Override
     public URI logout(String ticket) throws Problem, InterruptedException {
-        var renewal = renewal(ticket);
+        var last = renewal(ticket);
+        // first, because the provider may be down
+        boolean isRevoked = revoked.add(last.session(), RENEWAL_LIFETIME.plus(MAX_TOKEN_LIFETIME));
         var provider = OidcProvider.discover(client, requests);
-        var refreshToken = renewal.text("refresh_token");
-        if (!refreshToken.isEmpty()) provider.revoke(new RefreshToken(refreshToken));
         try {
-            return provider.logoutPage(JWTParser.parse(renewal.text("id_token")));
+            if (!last.refreshToken().isEmpty()) provider.revoke(new RefreshToken(last.refreshToken()));
+        } catch (Problem problem) {
+            if (!isRevoked) throw problem;
+            // only the ticket has the refresh token, and the browser must still log out at the provider
+            LOG.warn("a refresh token was not revoked: {}", problem.getMessage());
+        }
+        return provider.logoutPage(last.idToken());
+    }
+
+    private Renewal renewal(String ticket) throws Problem {
+        var content = renewals.decrypt(ticket).orElseThrow(() -> refusal("the session has expired"));
+        var text = content.text("id_token");
+        var session = SessionTokens.idIn(content).orElseGet(() -> idOf(text));
+        try {
+            var idToken = JWTParser.parse(text);
+            return new Renewal(
+                    session, idToken, idToken.getJWTClaimsSet(), content.text("refresh_token"), content.remaining());
         } catch (java.text.ParseException e) {
             throw new IllegalStateException("a verified ID token is malformed", e);
         }
     }
 
-    private ClaimsCipher.Claims renewal(String ticket) throws Problem {
-        return renewals.decrypt(ticket).orElseThrow(() -> refusal("the session has expired"));
+    /// A session is named after its first ID token, which the nonce makes unique.
+    private static Uuid idOf(String idToken) {
+        var hash = UUID.nameUUIDFromBytes(idToken.getBytes(StandardCharsets.UTF_8));
+        return new Uuid(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
     }
 
-    /// @param lastRefreshToken stays in use unless `tokens` replaces it; empty if there is none
-    private Session session(JWTClaimsSet claims, OIDCTokens tokens, String lastRefreshToken) throws Problem {
-        var login = userOf(claims);
+    /// @param renewal its refresh token stays in use unless `tokens` replaces it
+    private Session session(OidcProvider provider, OIDCTokens tokens, Renewal renewal)
+            throws Problem, InterruptedException {
+        var login = userOf(currentClaims(provider, tokens, renewal.claims()), lifetime(tokens, renewal.claims()));
         var refreshToken = tokens.getRefreshToken() == null
-                ? lastRefreshToken
+                ? renewal.refreshToken()
                 : tokens.getRefreshToken().getValue();
-        Map<String, Object> renewal = Map.of(
-                "subject", claims.getSubject(), "refresh_token", refreshToken, "id_token", tokens.getIDTokenString());
-        var ticket = renewals.encrypt(renewal, RENEWAL_LIFETIME);
-        return new Session(login.user(), sessionTokens.issue(login), ticket);
+        Map<String, Object> content = Map.of(
+                SessionTokens.ID,
+                renewal.session().toString(),
+                "subject",
+                renewal.claims().getSubject(), // for nodes of older releases
+                "refresh_token",
+                refreshToken,
+                "id_token",
+                renewal.idToken().serialize());
+        return new Session(
+                login.user(),
+                sessionTokens.issue(renewal.session(), login),
+                renewals.encrypt(content, renewal.remaining()));
     }
 
-    private Valid userOf(JWTClaimsSet claims) throws Problem {
-        if (userClaims.user().equals("email")
-                && String.valueOf(claims.getClaim("email_verified")).equals("false"))
-            throw refusal("the identity provider has not verified the email address");
-        long expiryMs = claims.getExpirationTime().toInstant().plus(clockSkew).toEpochMilli();
-        var lifetime = Duration.ofMillis(Math.min(expiryMs - clock.wallMs(), MAX_TOKEN_LIFETIME.toMillis()));
-        return switch (userClaims.read(claims.getClaims(), lifetime)) {
+    /// UserInfo completes a new ID token (OpenID Connect Core, 5.4), and overrides an old ID token. If it cannot be
+    /// read, the login fails, because the groups in it may have denials.
+    private Map<String, Object> currentClaims(OidcProvider provider, OIDCTokens tokens, JWTClaimsSet idToken)
+            throws Problem, InterruptedException {
+        var claims = idToken.getClaims();
+        boolean isNew = tokens.getIDToken() != null;
+        if (isNew && userClaims.areAllIn(claims)) return claims;
+        var userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject());
+        return isNew ? merge(userInfo, claims) : merge(claims, userInfo);
+    }
+
+    private static Map<String, Object> merge(Map<?, ?> claims, Map<?, ?> overrides) {
+        var merged = new TreeMap<String, Object>();
+        for (var source : List.of(claims, overrides))
+            source.forEach((name, value) -> {
+                if (value instanceof Map<?, ?> nested && merged.get(name.toString()) instanceof Map<?, ?> earlier)
+                    merged.put(name.toString(), merge(earlier, nested));
+                else if (value != null) merged.put(name.toString(), value);
+            });
+        return merged;
+    }
+
+    /// That of the new ID token, or else of the access token, or else as long as the last ID token had.
+    private Duration lifetime(OIDCTokens tokens, JWTClaimsSet idToken) {
+        var expiry = idToken.getExpirationTime().toInstant().plus(clockSkew);
+        long accessSeconds = tokens.getAccessToken().getLifetime();
+        Duration lifetime;
+        if (tokens.getIDToken() != null) lifetime = Duration.between(Instant.ofEpochMilli(clock.wallMs()), expiry);
+        else if (accessSeconds > 0) lifetime = Duration.ofSeconds(accessSeconds);
+        else lifetime = Duration.between(idToken.getIssueTime().toInstant(), expiry);
+        return lifetime.compareTo(MAX_TOKEN_LIFETIME) < 0 ? lifetime : MAX_TOKEN_LIFETIME;
+    }
+
+    private Valid userOf(Map<String, Object> claims, Duration lifetime) throws Problem {
+        return switch (userClaims.read(claims, lifetime)) {
             case Valid valid -> valid;
             case Invalid(var reason) -> throw refusal("the ID token was refused: " + reason);
             case Unknown(var reason) -> throw ProviderRequests.failure(reason);

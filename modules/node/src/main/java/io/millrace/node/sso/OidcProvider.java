@@ -6,8 +6,11 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.nimbusds.oauth2.sdk.AuthorizationGrant;
 import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.ParseException;
@@ -25,11 +28,14 @@ import com.nimbusds.oauth2.sdk.id.Issuer;
 import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.oauth2.sdk.token.AccessToken;
 import com.nimbusds.oauth2.sdk.token.RefreshToken;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.LogoutRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.UserInfoRequest;
+import com.nimbusds.openid.connect.sdk.UserInfoSuccessResponse;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
@@ -37,6 +43,7 @@ import io.millrace.config.OidcSettings;
 import io.millrace.http.rest.route.Problem;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +88,7 @@ final class OidcProvider {
                 .toURI();
     }
 
-    /// Exchanges a code or a refresh token for tokens that include an ID token.
+    /// Exchanges a code or a refresh token for tokens.
     OIDCTokens redeem(AuthorizationGrant grant) throws Problem, InterruptedException {
         var endpoint = secure(metadata.getTokenEndpointURI());
         var request = client.secret().isEmpty()
@@ -92,9 +99,7 @@ final class OidcProvider {
                     OIDCTokenResponseParser.parse(requests.send(request.build().toHTTPRequest()));
             if (!response.indicatesSuccess())
                 throw refusal(response.toErrorResponse().getErrorObject());
-            var tokens = response.toSuccessResponse().getTokens().toOIDCTokens();
-            if (tokens.getIDToken() == null) throw refusal("the identity provider has sent no ID token");
-            return tokens;
+            return response.toSuccessResponse().getTokens().toOIDCTokens();
         } catch (ParseException e) {
             throw ProviderRequests.failure("its tokens are malformed: " + e.getMessage());
         }
@@ -104,8 +109,8 @@ final class OidcProvider {
     ///
     /// @param nonce of the login; null for a renewal
     JWTClaimsSet verify(JWT idToken, @Nullable Nonce nonce, Duration clockSkew) throws Problem, InterruptedException {
-        var selector = new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, new ImmutableJWKSet<>(keys()));
-        var validator = new IDTokenValidator(metadata.getIssuer(), clientId, selector, null);
+
+        var validator = new IDTokenValidator(metadata.getIssuer(), clientId, keySelector(), null);
         validator.setMaxClockSkew((int) clockSkew.toSeconds());
         try {
             return validator.validate(idToken, nonce).toJWTClaimsSet();
@@ -114,9 +119,37 @@ final class OidcProvider {
         }
     }
 
-    private JWKSet keys() throws Problem, InterruptedException {
+    /// The claims of the UserInfo endpoint; none if the provider has no such endpoint.
+    ///
+    /// @param subject of the ID token
+    Map<String, Object> userInfo(AccessToken token, String subject) throws Problem, InterruptedException {
+        if (metadata.getUserInfoEndpointURI() == null) return Map.of();
+        var response =
+                requests.send(new UserInfoRequest(secure(metadata.getUserInfoEndpointURI()), token).toHTTPRequest());
+        if (!response.indicatesSuccess())
+            throw refusal("the identity provider has refused UserInfo with status " + response.getStatusCode());
         try {
-            return JWKSet.parse(requests.get(secure(metadata.getJWKSetURI())));
+            var claims = claimsOf(UserInfoSuccessResponse.parse(response));
+            if (!subject.equals(claims.get("sub"))) throw refusal("the UserInfo is of another user");
+            return claims;
+        } catch (ParseException | java.text.ParseException | BadJOSEException | JOSEException e) {
+            throw ProviderRequests.failure("its UserInfo is invalid: " + e.getMessage());
+        }
+    }
+
+    private Map<String, Object> claimsOf(UserInfoSuccessResponse response)
+            throws Problem, InterruptedException, BadJOSEException, JOSEException, java.text.ParseException {
+        if (response.getUserInfo() != null)
+            return JSONObjectUtils.parse(response.getUserInfo().toJSONString());
+        var processor = new DefaultJWTProcessor<>();
+        processor.setJWSKeySelector(keySelector());
+        return processor.process(response.getUserInfoJWT(), null).getClaims();
+    }
+
+    private JWSVerificationKeySelector<SecurityContext> keySelector() throws Problem, InterruptedException {
+        try {
+            var keys = JWKSet.parse(requests.get(secure(metadata.getJWKSetURI())));
+            return new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, new ImmutableJWKSet<>(keys));
         } catch (java.text.ParseException e) {
             throw ProviderRequests.failure("its keys are malformed: " + e.getMessage());
         }
@@ -138,7 +171,7 @@ final class OidcProvider {
         var endpoint = metadata.getEndSessionEndpointURI();
         return endpoint == null
                 ? client.console()
-                : new LogoutRequest(secure(endpoint), idToken, client.console(), null).toURI();
+                : new LogoutRequest(secure(endpoint), idToken, null, clientId, client.console(), null, null).toURI();
     }
 
     private ClientAuthentication authentication() {

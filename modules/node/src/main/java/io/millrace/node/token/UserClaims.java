@@ -10,15 +10,21 @@ import io.millrace.request.login.TokenVerifier.Result.Invalid;
 import io.millrace.request.login.TokenVerifier.Result.Valid;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Which claims of a token say who its user is. They are the same for Kafka clients and the console.
+/// Turns the claims of an identity provider into a user, for the console, the REST API and Kafka's protocol.
 ///
 /// @param user   the claim with the name
 /// @param groups the claim with the groups, or a path to it with dots; empty if users have no groups
 public record UserClaims(String user, String groups) {
+
+    /// Users can enter any value for these claims, until the provider has verified it (OpenID Connect Core, 5.1).
+    private static final Set<String> VERIFIABLE = Set.of("email", "phone_number");
+
+    private static final Set<String> FALSE = Set.of("false", "0");
 
     /// @param listener the listener's name
     public static UserClaims of(ConfigValues values, String listener) {
@@ -33,6 +39,8 @@ public record UserClaims(String user, String groups) {
     public TokenVerifier.Result read(Map<String, Object> claims, Duration remaining) {
         if (!(claims.get(user) instanceof String name) || name.isBlank())
             return new Invalid("it has no claim '%s'".formatted(user));
+        if (isUnverified(claims))
+            return new Invalid("the identity provider has not verified its claim '%s'".formatted(user));
         if (groups.isEmpty()) return new Valid(name, remaining);
         if (areGroupsElsewhere(claims))
             return new Invalid(
@@ -41,6 +49,26 @@ public record UserClaims(String user, String groups) {
         return addGroups(claims, groups, principals)
                 ? new Valid(name, remaining, InsertionOrdered.copyOf(principals))
                 : new Invalid("its claim '%s' is not a list of names".formatted(groups));
+    }
+
+    /// Providers that assign all addresses themselves do not send the flag, and some send it as text.
+    private boolean isUnverified(Map<String, Object> claims) {
+        return VERIFIABLE.contains(user)
+                && FALSE.contains(String.valueOf(claims.get(user + "_verified")).toLowerCase(Locale.ROOT));
+    }
+
+    /// Whether the claims have everything that [#read] looks at.
+    public boolean areAllIn(Map<String, Object> claims) {
+        return has(claims, user)
+                && (!VERIFIABLE.contains(user) || has(claims, user + "_verified"))
+                && (groups.isEmpty() || has(claims, groups));
+    }
+
+    private static boolean has(Map<?, ?> claims, String path) {
+        for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1))
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested && has(nested, path.substring(dot + 1)))
+                return true;
+        return claims.get(path) != null;
     }
 
     /// A distributed claim (OpenID Connect Core, 5.6.2) only says where its value can be fetched.

@@ -33,10 +33,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -44,13 +46,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a real provider does not send. The provider here answers with the documents that a test gives it.
-class OidcLoginTest implements Clock {
+class OidcLoginTest implements Clock, RevokedSessions {
 
     private final Map<String, String> documents = new ConcurrentHashMap<>();
     private final Map<String, Object> claims = new HashMap<>();
     private final Map<String, String> settings = new HashMap<>();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String issuer = "http://127.0.0.1:" + server.getAddress().getPort();
+    private final Set<Uuid> revoked = new HashSet<>();
     private final OidcLogin login;
     private final SingleSignOn.Attempt attempt;
     private final String query;
@@ -70,6 +73,7 @@ class OidcLoginTest implements Clock {
         });
         server.start();
         describe(issuer, issuer + "/auth");
+        documents.put("/user", "{\"sub\": \"1\"}");
         documents.put("/keys", new JWKSet(key).toString());
         settings.put("http.oidc.issuer", issuer);
         settings.put("http.oidc.client.id", "console");
@@ -98,7 +102,11 @@ class OidcLoginTest implements Clock {
         try (var sameCluster = newLogin("a");
                 var otherCluster = newLogin("b")) {
             assertEquals(
-                    new Valid("ann@example.org", Duration.ofHours(1), Set.of("Group:sales")),
+                    new Valid(
+                            "ann@example.org",
+                            Duration.ofHours(1),
+                            Set.of("Group:sales"),
+                            userOf(session).session()),
                     verify(sameCluster, session.token()));
             assertInstanceOf(Invalid.class, verify(otherCluster, session.token()));
         }
@@ -162,6 +170,45 @@ class OidcLoginTest implements Clock {
     }
 
     @Test
+    void userInfoCompletesTheIdToken() throws Exception {
+        claims.remove("groups");
+        documents.put("/user", "{\"sub\": \"1\", \"groups\": [\"interns\"]}");
+        assertEquals(Set.of("Group:interns"), userOf(finish(query)).groups());
+
+        documents.put("/user", "{\"sub\": \"1\", \"email_verified\": false}");
+        assertProblem(401, "not verified", () -> finish(query));
+        documents.put("/user", "{\"sub\": \"2\"}");
+        assertProblem(401, "another user", () -> finish(query));
+        documents.remove("/user");
+        assertProblem(503, "UserInfo is invalid", () -> finish(query));
+    }
+
+    @Test
+    void aRenewalNeedsNoIdTokenForADay() throws Exception {
+        var first = finish(query);
+        documents.put("/token", "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"expires_in\": 60}");
+        nowMs += Duration.ofHours(23).toMillis();
+        var second = login.renew(first.ticket());
+        assertEquals(Set.of("Group:sales"), userOf(second).groups());
+        assertEquals(Duration.ofMinutes(1), userOf(second).remaining());
+
+        documents.put("/user", "{\"sub\": \"1\", \"groups\": []}");
+        assertEquals(Set.of(), userOf(login.renew(second.ticket())).groups());
+        nowMs += Duration.ofHours(1).toMillis();
+        assertProblem(401, "expired", () -> login.renew(second.ticket()));
+    }
+
+    @Test
+    void aLogoutNamesTheClientAndEndsAllTokensOfTheSession() throws Exception {
+        var first = finish(query);
+        var page = login.logout(login.renew(first.ticket()).ticket());
+
+        assertTrue(page.getQuery().contains("client_id=console"), page.toString());
+        assertInstanceOf(Invalid.class, verify(login, first.token()));
+        assertProblem(401, "logged out", () -> login.renew(first.ticket()));
+    }
+
+    @Test
     void aBrokenProviderIsNamedAsTheCause() {
         describe(issuer + "/", issuer + "/auth");
         assertProblem(503, "but http.oidc.issuer is", login::start);
@@ -182,12 +229,13 @@ class OidcLoginTest implements Clock {
     }
 
     private OidcLogin newLogin(String keyDigit) throws StartupException {
-        return new OidcLogin(ConfigValues.of(settings), ClusterKey.parse(keyDigit.repeat(64)), this);
+        return new OidcLogin(ConfigValues.of(settings), ClusterKey.parse(keyDigit.repeat(64)), this, this);
     }
 
     private void describe(String name, String loginPage) {
         documents.put("/.well-known/openid-configuration", """
                 {"issuer": "%s", "authorization_endpoint": "%s", "token_endpoint": "%s/token",
+                 "userinfo_endpoint": "%3$s/user", "end_session_endpoint": "%3$s/logout",
                  "jwks_uri": "%3$s/keys", "subject_types_supported": ["public"]}""".formatted(name, loginPage, issuer));
     }
 
@@ -218,6 +266,20 @@ class OidcLoginTest implements Clock {
         var problem = assertThrows(Problem.class, step);
         assertTrue(String.valueOf(problem.getMessage()).contains(reason), problem.getMessage());
         assertEquals(status, problem.status());
+    }
+
+    private Valid userOf(SingleSignOn.Session session) {
+        return assertInstanceOf(Valid.class, verify(login, session.token()));
+    }
+
+    @Override
+    public boolean contains(Uuid session) {
+        return revoked.contains(session);
+    }
+
+    @Override
+    public boolean add(Uuid session, Duration period) {
+        return revoked.add(session);
     }
 
     @Override

@@ -39,4 +39,21 @@ class UserClaimsTest {
                         ? valid.groups().toString()
                         : "invalid");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "email, false, false",
+        "email, '\"False\"', false",
+        "phone_number, 0, false",
+        "email, true, true",
+        "email, null, true",
+        "sub, false, true"
+    })
+    void anUnverifiedAddressNamesNobody(String claim, String flag, boolean isValid) throws ParseException {
+        var claims = JSONObjectUtils.parse("{\"%1$s\": \"ann\", \"%1$s_verified\": %2$s}".formatted(claim, flag));
+
+        assertEquals(
+                isValid,
+                new UserClaims(claim, "").read(claims, Duration.ofMinutes(1)) instanceof TokenVerifier.Result.Valid);
+    }
 }

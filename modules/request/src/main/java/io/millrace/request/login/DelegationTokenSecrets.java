@@ -58,10 +58,7 @@ public final class DelegationTokenSecrets {
     /// The secret of the token with this id.
     public byte[] secretOf(Uuid token) {
         if (key == null) throw new IllegalStateException("there are no delegation tokens");
-        var id = ByteBuffer.allocate(ID_BYTES)
-                .putLong(token.getMostSignificantBits())
-                .putLong(token.getLeastSignificantBits())
-                .array();
+        var id = handleOf(token);
         try {
             var mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
@@ -72,6 +69,20 @@ public final class DelegationTokenSecrets {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JDK does not support " + ALGORITHM, e);
         }
+    }
+
+    /// The public part of a secret. It names a token in a revocation, but nobody can log in with it.
+    public static byte[] handleOf(Uuid token) {
+        return ByteBuffer.allocate(ID_BYTES)
+                .putLong(token.getMostSignificantBits())
+                .putLong(token.getLeastSignificantBits())
+                .array();
+    }
+
+    /// The token that has this secret, or this [handle][#handleOf].
+    public Optional<Uuid> findToRevoke(byte[] secret) {
+        var bytes = ByteBuffer.wrap(secret);
+        return secret.length == ID_BYTES ? Optional.of(new Uuid(bytes.getLong(), bytes.getLong())) : find(secret);
     }
 
     /// The token that has this secret. It may be deleted by now.

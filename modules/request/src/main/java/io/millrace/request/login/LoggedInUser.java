@@ -4,7 +4,10 @@ import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
+import io.millrace.model.access.Client;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -12,26 +15,24 @@ import org.jspecify.annotations.Nullable;
 /// A user that has logged in.
 ///
 /// @param name       without a mechanism
-/// @param credential what was checked, if the metadata has it; null for users that are not there
+/// @param credential what was checked, if a change of the metadata can end it; otherwise null
 /// @param lifetime   for how long the proof of the client is valid
-/// @param groups     the principals of the groups in the token of an identity provider
+/// @param groups     see [Client#groups]
 public record LoggedInUser(String name, @Nullable StoredCredential credential, Duration lifetime, Set<String> groups) {
 
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
     LoggedInUser(String name, @Nullable StoredCredential credential) {
-        this(name, credential, UNLIMITED);
-    }
-
-    LoggedInUser(String name, @Nullable StoredCredential credential, Duration lifetime) {
-        this(name, credential, lifetime, Set.of());
+        this(name, credential, UNLIMITED, Set.of());
     }
 
     /// The owner of a token is always a user, such as `User:ann`.
     static LoggedInUser ownerOf(DelegationToken token, long nowMs) {
         var name = token.owner().substring(token.owner().indexOf(':') + 1);
         var remaining = Duration.ofMillis(Math.max(1, token.times().expiryMs() - nowMs));
-        return new LoggedInUser(name, new StoredToken(token.id()), remaining);
+        var groups = new LinkedHashSet<String>();
+        for (var group : token.groups()) groups.add(Client.denyOnly(group));
+        return new LoggedInUser(name, new StoredToken(token.id(), token.groups()), remaining, groups);
     }
 
     /// With what a user in the metadata has logged in.
@@ -49,7 +50,10 @@ public record LoggedInUser(String name, @Nullable StoredCredential credential, D
     record StoredPassword(ScramUser user, ScramCredential credential) implements StoredCredential {}
 
     /// A delegation token of the user.
-    record StoredToken(Uuid id) implements StoredCredential {}
+    record StoredToken(Uuid id, List<String> groups) implements StoredCredential {}
+
+    /// A session of the console. The metadata has it only after its logout.
+    record ConsoleSession(Uuid id) implements StoredCredential {}
 
     boolean hasDelegationToken() {
         return credential instanceof StoredToken;
@@ -64,10 +68,13 @@ public record LoggedInUser(String name, @Nullable StoredCredential credential, D
             case null -> "";
             case StoredPassword(var user, var _) ->
                 accessControl.scramCredentials().containsKey(user) ? "" : "user '%s' was deleted".formatted(name);
-            case StoredToken(var id) -> {
+            case ConsoleSession(var id) ->
+                accessControl.revokedSessions().containsKey(id) ? "user '%s' has logged out".formatted(name) : "";
+            case StoredToken(var id, var groupsAtLogin) -> {
                 var token = accessControl.delegationTokens().get(id);
-                boolean isValid = token != null && !token.isExpired(nowMs);
-                yield isValid ? "" : "delegation token %s of user '%s' has expired".formatted(id, name);
+                if (token == null || token.isExpired(nowMs))
+                    yield "delegation token %s of user '%s' has expired".formatted(id, name);
+                yield token.groups().equals(groupsAtLogin) ? "" : "user '%s' has new groups".formatted(name);
             }
         };
     }

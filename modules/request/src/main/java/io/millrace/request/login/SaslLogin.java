@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -275,6 +276,11 @@ public final class SaslLogin {
     /// Whether the user that is logged in has a password in the metadata.
     public boolean isStoredUser() {
         return user != null && user.credential() instanceof LoggedInUser.StoredPassword;
+    }
+
+    /// The console session with which the user has logged in, if any.
+    public @Nullable Uuid consoleSession() {
+        return user != null && user.credential() instanceof LoggedInUser.ConsoleSession(var id) ? id : null;
     }
 
     /// The user that is logged in.

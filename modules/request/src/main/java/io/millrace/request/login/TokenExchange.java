@@ -64,7 +64,8 @@ final class TokenExchange implements SaslExchange {
     private LoginStep accept(Result.Valid token, String actAs) {
         if (!actAs.isEmpty() && !actAs.equals(token.user()))
             return refuse("the token of '%s' is used to act as another user".formatted(token.user()));
-        return new LoginStep.Accept(new LoggedInUser(token.user(), null, token.remaining(), token.groups()), "");
+        var session = token.session() == null ? null : new LoggedInUser.ConsoleSession(token.session());
+        return new LoginStep.Accept(new LoggedInUser(token.user(), session, token.remaining(), token.groups()), "");
     }
 
     private LoginStep refuse(String reason) {

@@ -2,6 +2,8 @@ package io.millrace.request.login;
 
 import java.time.Duration;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the tokens of clients that log in with OAUTHBEARER.
 @FunctionalInterface
@@ -17,7 +19,17 @@ public interface TokenVerifier {
         ///
         /// @param remaining for how long the token is still valid
         /// @param groups    the principals of the user's groups, such as `Group:finance`
-        record Valid(String user, Duration remaining, Set<String> groups) implements Result {
+        /// @param session   the console session that the token belongs to, if any
+        record Valid(
+                String user,
+                Duration remaining,
+                Set<String> groups,
+                @Nullable Uuid session) implements Result {
+
+            /// A token of an identity provider.
+            public Valid(String user, Duration remaining, Set<String> groups) {
+                this(user, remaining, groups, null);
+            }
 
             /// A token without groups.
             public Valid(String user, Duration remaining) {

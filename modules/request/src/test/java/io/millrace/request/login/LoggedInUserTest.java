@@ -3,6 +3,7 @@ package io.millrace.request.login;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,7 +19,7 @@ class LoggedInUserTest {
             PT1H,  PT2562047788015H,    PT1H
             """)
     void aSessionEndsWithTheTokenOrAtTheLimitOfTheServer(Duration max, Duration token, Duration session) {
-        assertEquals(session, new LoggedInUser("ada", null, token).session(max));
+        assertEquals(session, new LoggedInUser("ada", null, token, Set.of()).session(max));
     }
 
     @ParameterizedTest

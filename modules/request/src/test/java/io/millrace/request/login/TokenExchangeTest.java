@@ -63,7 +63,7 @@ class TokenExchangeTest {
     void aClientWithAValidTokenIsItsUser() throws SaslException {
         var client = new OAuthBearerSaslClient(new Token("good"));
         var step = assertInstanceOf(LoginStep.Accept.class, exchange.respond(client.evaluateChallenge(new byte[0])));
-        assertEquals(new LoggedInUser("ada", null, Duration.ofHours(1)), step.user());
+        assertEquals(new LoggedInUser("ada", null, Duration.ofHours(1), Set.of()), step.user());
         client.evaluateChallenge(step.response().getBytes(UTF_8));
         assertEquals(true, client.isComplete());
     }

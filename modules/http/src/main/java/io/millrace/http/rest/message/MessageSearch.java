@@ -176,6 +176,7 @@ final class MessageSearch {
             }
             long next = reader.positions().getOrDefault(scan.partition, end);
             if (next <= position && reader.missing() != Errors.NONE) {
+                decoding.client().requireOpen();
                 if (System.nanoTime() - deadlineNs >= 0) {
                     scan.isReachable = false;
                     return;

@@ -106,9 +106,9 @@ public final class ProduceRoute implements Route {
         return producer.writeAgain(messages.getFirst(), originalOffset, recognizedBatches);
     }
 
-    private static RestResponse single(String topic, String keyJson, Outcome outcome) {
+    private static RestResponse single(String topic, String keyJson, Outcome outcome) throws Problem {
         return switch (outcome) {
-            case Outcome.Failed(var failure) -> RestResponse.problem(Problem.of(failure));
+            case Outcome.Failed(var failure) -> throw Problem.of(failure);
             case Outcome.Written _ -> RestResponse.json(201, out -> write(topic, keyJson, outcome, out));
         };
     }

@@ -110,6 +110,7 @@ public final class Problem extends Exception {
             case Failure.NoSuchUser _ -> of(404, "no such user", failure.detail(), "list them with: GET /api/v1/users");
             case Failure.NoSuchNode _ -> of(404, "no such node", failure.detail(), "GET /api/v1/nodes lists the nodes");
             case Failure.NoSuchSetting _ -> ofError(Errors.INVALID_CONFIG, failure.detail());
+            case Failure.SessionEnded _ -> of(401, "login required", failure.detail(), "log in again");
             case Failure.Stopping _ -> of(503, "stopping", failure.detail(), "ask another node");
             case Failure.TooManyGaps gaps -> of(409, "conflict", gaps.detail(), gaps.advice());
             case Failure.Fenced _ -> of(409, "conflict", failure.detail(), "what this one had committed remains");

@@ -41,13 +41,17 @@ public final class TokenRoutes {
 
     /// `POST tokens/{token}/renew`.
     public static RestResponse renew(RestRequest request) throws Problem, IOException, InterruptedException {
-        return DryRun.run(request, Plan.of(new Tokens.Renew(find(request))), _ -> respond(find(request)));
+        var renewal = new Tokens.Renew(find(request));
+        if (request.flag("dry_run", false))
+            renewal.requirePossible(request.kafka().user(), System.currentTimeMillis());
+        return DryRun.run(request, Plan.of(renewal), _ -> respond(find(request)));
     }
 
     /// `DELETE tokens/{token}`.
     public static RestResponse revoke(RestRequest request) throws Problem, IOException, InterruptedException {
         var token = find(request);
-        return DryRun.run(request, Plan.of(new Tokens.Revoke(token)), _ -> respond(token));
+        return DryRun.run(
+                request, Plan.of(new Tokens.Revoke(token, request.kafka().user())), _ -> respond(token));
     }
 
     private static Token find(RestRequest request) throws IOException, InterruptedException {
