@@ -4,7 +4,7 @@
 /// may use them from the rights for those resources, each time that it is asked. [RedriveRights] decides whether
 /// dead letters may go where their headers say.
 ///
-/// - **Responsible for** the rules of "Copies of records" in docs/operate/security.md.
+/// - **Responsible for** the rules of "Copies of records" in docs/reference/security.md.
 /// - **Not responsible for** what ACLs allow ([io.millrace.model.access]), and which rights a request needs.
 /// - **Used by** `request` and `broker`.
 /// - **Thread** everything is a pure function of an image.
