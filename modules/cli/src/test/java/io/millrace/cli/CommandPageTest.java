@@ -48,7 +48,8 @@ class CommandPageTest {
             "quota set, remove",
             "acl allow, deny, remove");
 
-    /// The launcher runs these commands from modules that this module cannot see. Each file has a text block `HELP`.
+    /// The launcher runs these commands from modules that this module cannot see. Each file has a text block
+    /// `HELP`.
     private static final Map<String, String> HELP_SOURCES = Map.of(
             "start", "modules/node/src/main/java/io/millrace/node/StartOptions.java",
             "sim", "testing/sim/src/main/java/io/millrace/sim/command/Main.java");

@@ -188,8 +188,9 @@ class OlderDiskScenario {
     @Tag("nightly")
     void aCloneWaitsForASlowOriginal() {
         cluster.node(3).signal("STOP");
+        // The clone waits 10 s for the handshake, in which the original also has to respond.
         var resumed = CompletableFuture.runAsync(
-                () -> cluster.node(3).signal("CONT"), CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS));
+                () -> cluster.node(3).signal("CONT"), CompletableFuture.delayedExecutor(6, TimeUnit.SECONDS));
         assertCloneIsRefused("is already running at 127.0.0.1");
         resumed.join();
         assertNothingIsLost();

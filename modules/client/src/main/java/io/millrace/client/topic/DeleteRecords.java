@@ -40,7 +40,8 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
         return new DeleteRecords(topic.name(), ends);
     }
 
-    /// Refuses what the leaders would refuse, as far as the user may see the settings: DeleteRecords has no dry run.
+    /// Refuses what the leaders would refuse, as far as the user may see the settings: DeleteRecords has no dry
+    /// run.
     public static void requireDeletable(RequestSender kafka, String topic) throws IOException, InterruptedException {
         if (TopicMetadata.require(kafka, topic).isInternal())
             throw conflict("not possible for internal topic " + topic, "the cluster deletes its records itself");
