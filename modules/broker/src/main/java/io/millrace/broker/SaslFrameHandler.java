@@ -136,7 +136,7 @@ public final class SaslFrameHandler implements FrameHandler {
                     yield respond(connection, login, KafkaFrameHandler.encode(request, response), response.errorCode());
                 }
                 case SaslAuthenticateRequestData message ->
-                    login.respond(message.authBytes(), clock.monotonicNs())
+                    login.respond(message.authBytes())
                             .flatMap(response -> respond(
                                     connection,
                                     login,
@@ -154,7 +154,7 @@ public final class SaslFrameHandler implements FrameHandler {
         byte[] message = new byte[frame.bytes().remaining()];
         frame.bytes().get(message);
         frame.release();
-        return login.respond(message, clock.monotonicNs()).flatMap(response -> {
+        return login.respond(message).flatMap(response -> {
             boolean hasFailed = response.errorCode() != Errors.NONE.code();
             var reply = hasFailed || login.hasEndedWithoutMessage()
                     ? OutboundFrame.NONE

@@ -155,7 +155,7 @@ final class SaslTarget implements FuzzTarget {
         assertEquals(0, login.start(mechanism, false).errorCode());
         var nonce = NONCE; // the first message is sent as it is
         for (var message : messages) {
-            var response = login.respond(message.replace(NONCE, nonce).getBytes(ISO_8859_1), 0);
+            var response = login.respond(message.replace(NONCE, nonce).getBytes(ISO_8859_1));
             if (!response.isDone() || login.hasUser()) break;
             assertEquals(response.value().errorCode() == 0, login.failure().isEmpty());
             if (response.value().errorCode() != 0) break;

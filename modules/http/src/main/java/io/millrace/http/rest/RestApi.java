@@ -277,11 +277,9 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             });
         } catch (Problem problem) {
             return RestResponse.problem(problem);
-
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return RestResponse.problem(Problem.of(new Failure.Stopping()));
-
         } catch (TextTooLongException e) {
             return RestResponse.problem(Problem.invalid(String.valueOf(e.getMessage()), ""));
         } catch (RuntimeException e) {

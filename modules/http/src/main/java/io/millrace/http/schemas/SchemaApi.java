@@ -116,7 +116,8 @@ public final class SchemaApi {
             BrowserRequests.checkName(exchange);
 
             awaitQuota(session, exchange);
-            return bodies.read(exchange, body -> respond(exchange, body, session));
+            // the login may end before the body has arrived
+            return bodies.read(exchange, body -> respond(exchange, body, sessions.open(Credentials.of(exchange))));
         } catch (Problem problem) {
             return refusal(
                     switch (problem.status()) {

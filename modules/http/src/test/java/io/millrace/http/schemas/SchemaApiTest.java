@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.client.Failure;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.server.HttpListener;
 import io.millrace.model.UserText;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +78,32 @@ class SchemaApiTest {
             try (var page = send(listener.address(), request)) {
                 page.setSoTimeout(20_000);
                 assertEquals("HTTP/1.1 403", new String(page.getInputStream().readNBytes(12), UTF_8));
+            }
+        }
+    }
+
+    @Test
+    void aLoginThatEndsBeforeTheBodyArrivesIsRefused() throws Exception {
+        var topic = new SchemasInMemory();
+        var opened = new CountDownLatch(1);
+        var hasEnded = new AtomicBoolean();
+        KafkaSessions sessions = _ -> {
+            if (hasEnded.get()) throw Problem.of(new Failure.SessionEnded());
+            opened.countDown();
+            return topic;
+        };
+        var api = new SchemaApi(sessions, new SchemaStore(topic, topic, "1.0", () -> true), null, _ -> {});
+        try (var listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 10)) {
+            listener.handle("/", api::handle);
+            listener.start();
+            var body = "{\"compatibility\": \"NONE\"}";
+            var head = "PUT /config HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n";
+            try (var client = send(listener.address(), head)) {
+                assertTrue(opened.await(20, TimeUnit.SECONDS));
+                hasEnded.set(true);
+                client.getOutputStream().write(body.getBytes(UTF_8));
+                client.setSoTimeout(20_000);
+                assertEquals("HTTP/1.1 401", new String(client.getInputStream().readNBytes(12), UTF_8));
             }
         }
     }

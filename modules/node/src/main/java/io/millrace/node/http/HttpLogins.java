@@ -36,8 +36,7 @@ record HttpLogins(
         var passwords = new LinkedHashMap<String, String>();
         for (var listener : listeners) {
             var logins = listener.get();
-            if (logins.sessions().containsKey(SaslSettings.PLAIN) || logins.hasScramUsers())
-                logins.passwords().forEach(passwords::putIfAbsent);
+            if (logins.acceptsPasswords()) logins.passwords().forEach(passwords::putIfAbsent);
         }
         return passwords;
     }

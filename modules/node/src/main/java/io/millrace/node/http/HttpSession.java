@@ -154,7 +154,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
                 "upgrade all nodes, and then run: millrace cluster upgrade");
     }
 
-    /// When the last request was sent.
+    /// When a request was last sent, or was still waiting.
     long lastUseNs() {
         return lastUseNs;
     }
@@ -179,7 +179,9 @@ final class HttpSession implements KafkaSession, AutoCloseable {
 
     @Override
     public boolean isOpen() throws InterruptedException {
-        return isUsable(cluster.clock().monotonicNs());
+        long nowNs = cluster.clock().monotonicNs();
+        lastUseNs = nowNs;
+        return isUsable(nowNs);
     }
 
     @Override
@@ -270,9 +272,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     @Override
     public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
-        long nowNs = cluster.clock().monotonicNs();
-        lastUseNs = nowNs;
-        if (!isUsable(nowNs)) throw new UnansweredException("the login has ended");
+        if (!isOpen()) throw new UnansweredException("the login has ended");
         return exchange(node, call, timeout);
     }
 

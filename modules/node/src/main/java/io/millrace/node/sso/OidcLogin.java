@@ -214,13 +214,15 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
     }
 
     /// UserInfo completes a new ID token (OpenID Connect Core, 5.4), and overrides an old ID token. If it cannot be
-    /// read, the login fails, because the groups in it may have denials.
+    /// read, a login that needs its groups fails, because they may have denials.
     private Map<String, Object> currentClaims(OidcProvider provider, OIDCTokens tokens, JWTClaimsSet idToken)
             throws Problem, InterruptedException {
         var claims = idToken.getClaims();
         boolean isNew = tokens.getIDToken() != null;
         if (isNew && userClaims.areAllIn(claims)) return claims;
-        var userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject());
+        // some providers refuse their own access token there, if it was issued for another API
+        boolean isOptional = isNew && userClaims.areNameAndGroupsIn(claims);
+        var userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject(), isOptional);
         return isNew ? merge(userInfo, claims) : merge(claims, userInfo);
     }
 

@@ -59,9 +59,12 @@ public record UserClaims(String user, String groups) {
 
     /// Whether the claims have everything that [#read] looks at.
     public boolean areAllIn(Map<String, Object> claims) {
-        return has(claims, user)
-                && (!VERIFIABLE.contains(user) || has(claims, user + "_verified"))
-                && (groups.isEmpty() || has(claims, groups));
+        return areNameAndGroupsIn(claims) && (!VERIFIABLE.contains(user) || has(claims, user + "_verified"));
+    }
+
+    /// The same without the flag that says whether the name is verified, which is optional.
+    public boolean areNameAndGroupsIn(Map<String, Object> claims) {
+        return has(claims, user) && (groups.isEmpty() || has(claims, groups));
     }
 
     private static boolean has(Map<?, ?> claims, String path) {

@@ -38,4 +38,14 @@ class HttpLoginsTest {
                             .get()
                             .passwords());
     }
+
+    @Test
+    void usersOfScramNeedAListenerWithScram() {
+        Map.of("SCRAM-SHA-256", 1, "OAUTHBEARER", 0).forEach((mechanism, users) -> {
+            Supplier<SaslLogin.Settings> listener = () -> new SaslLogin.Settings(
+                    Map.of(mechanism, Duration.ZERO), Map.of("ada", "secret"), TokenVerifier.NONE, null, true);
+            var http = new HttpLogins(logins("PLAIN", Map.of()), () -> false, List.of(listener));
+            assertEquals(users, http.get().passwords().size(), mechanism);
+        });
+    }
 }

@@ -251,4 +251,14 @@ class HttpSessionsTest implements FrameHandler {
         open("10.0.0.1", "Basic " + Base64.getEncoder().encodeToString(latin1));
         assertEquals(List.of("PLAIN |jörg|secret", "PLAIN |jörg|secret"), logins);
     }
+
+    /// Of the workers that wait for a queue, only the first sends requests.
+    @Test
+    void theSessionOfAWaitingRequestIsNotIdle() throws Exception {
+        var session = open("10.0.0.1", basic("ada:secret"));
+        clock.nowNs.addAndGet(IDLE.toNanos() + 1);
+        session.requireOpen();
+        open("10.0.0.2", basic("ada:secret"));
+        assertTrue(session.isOpen());
+    }
 }

@@ -184,6 +184,18 @@ class OidcLoginTest implements Clock, RevokedSessions {
     }
 
     @Test
+    void aProviderMayRefuseUserInfoIfTheIdTokenHasTheNameAndTheGroups() throws Exception {
+        server.createContext("/user", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(401, -1);
+            }
+        });
+        assertEquals(Set.of("Group:sales"), userOf(finish(query)).groups());
+        claims.remove("groups");
+        assertProblem(401, "refused UserInfo", () -> finish(query));
+    }
+
+    @Test
     void aRenewalNeedsNoIdTokenForADay() throws Exception {
         var first = finish(query);
         documents.put("/token", "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"expires_in\": 60}");

@@ -53,6 +53,12 @@ public final class SaslLogin {
             this(sessions, passwords, tokens, null, false);
         }
 
+        /// Whether one of the mechanisms lets the users of `passwords` log in.
+        public boolean acceptsPasswords() {
+            return sessions.containsKey(SaslSettings.PLAIN)
+                    || (hasScramUsers && sessions.keySet().stream().anyMatch(ScramMechanism::isScram));
+        }
+
         @Override
         public String toString() {
             return "sessions %s, users %s".formatted(sessions, passwords.keySet());
@@ -177,15 +183,15 @@ public final class SaslLogin {
     }
 
     /// Continues a login. After an error code the connection has to be closed.
-    public Promise<SaslAuthenticateResponseData> respond(byte[] message, long nowNs) {
+    public Promise<SaslAuthenticateResponseData> respond(byte[] message) {
         var current = exchange;
         if (current == null || state != State.OPEN)
             return Promise.completed(
                     failure(Errors.ILLEGAL_SASL_STATE, "SaslAuthenticate needs a SaslHandshake before"));
-        return apply(current.respond(message), nowNs);
+        return apply(current.respond(message));
     }
 
-    private Promise<SaslAuthenticateResponseData> apply(LoginStep step, long nowNs) {
+    private Promise<SaslAuthenticateResponseData> apply(LoginStep step) {
         if (!(step instanceof LoginStep.Continue
                 || step instanceof LoginStep.ContinueBinary
                 || step instanceof LoginStep.Compute)) exchange = null;
@@ -194,7 +200,7 @@ public final class SaslLogin {
                 Promise.completed(new SaslAuthenticateResponseData().setAuthBytes(response.getBytes(UTF_8)));
             case LoginStep.ContinueBinary(var response) ->
                 Promise.completed(new SaslAuthenticateResponseData().setAuthBytes(Utils.toArray(response)));
-            case LoginStep.Accept(var newUser, var response) -> Promise.completed(accept(newUser, response, nowNs));
+            case LoginStep.Accept(var newUser, var response) -> Promise.completed(accept(newUser, response));
             case LoginStep.Refuse(var reason, var message) -> {
                 fail(reason);
                 yield Promise.completed(failure(Errors.SASL_AUTHENTICATION_FAILED, message));
@@ -205,19 +211,19 @@ public final class SaslLogin {
             }
             case LoginStep.Compute(var work) -> {
                 state = State.CHECKING;
-                yield worker.apply(work).flatMap(next -> onChecked(next, nowNs));
+                yield worker.apply(work).flatMap(this::onChecked);
             }
         };
     }
 
-    private Promise<SaslAuthenticateResponseData> onChecked(LoginStep next, long nowNs) {
+    private Promise<SaslAuthenticateResponseData> onChecked(LoginStep next) {
         if (state == State.FAILED)
             return Promise.completed(failure(Errors.ILLEGAL_SASL_STATE, "the client did not wait for the response"));
         state = State.OPEN;
-        return apply(next, nowNs);
+        return apply(next);
     }
 
-    private SaslAuthenticateResponseData accept(LoggedInUser newUser, String response, long nowNs) {
+    private SaslAuthenticateResponseData accept(LoggedInUser newUser, String response) {
         if (user != null && !(user.name().equals(newUser.name()) && userMechanism.equals(mechanism)))
             return failure(
                     Errors.SASL_AUTHENTICATION_FAILED,
@@ -229,7 +235,8 @@ public final class SaslLogin {
         boolean hasPassword = mechanism.equals(SaslSettings.PLAIN) || ScramMechanism.isScram(mechanism);
         isUserOfListener = hasPassword && newUser.credential() == null;
         var session = newUser.session(settings.get().sessions().getOrDefault(mechanism, Duration.ZERO));
-        sessionStartNs = nowNs;
+        // not before the check, or the session would end while its token is still valid
+        sessionStartNs = clock.monotonicNs();
         sessionNs = session.isZero() ? NEVER : session.toNanos();
         return new SaslAuthenticateResponseData()
                 .setAuthBytes(response.getBytes(UTF_8))

@@ -72,7 +72,7 @@ class SaslLoginTest {
 
     private Promise<SaslAuthenticateResponseData> sendPlain(String user, String password) {
         assertEquals(Errors.NONE.code(), login.start("PLAIN", false).errorCode());
-        return login.respond(("\0" + user + "\0" + password).getBytes(UTF_8), 0);
+        return login.respond(("\0" + user + "\0" + password).getBytes(UTF_8));
     }
 
     private void apply(MetadataRecord record) {
@@ -80,12 +80,12 @@ class SaslLoginTest {
     }
 
     /// The error code of the login.
-    private Errors logIn(TestUser user, long nowNs) throws SaslException {
+    private Errors logIn(TestUser user) throws SaslException {
         assertEquals(Errors.NONE.code(), login.start(user.mechanism(), false).errorCode());
         var client = user.client();
         byte[] message = client.evaluateChallenge(new byte[0]);
         while (!client.isComplete()) {
-            var response = login.respond(message, nowNs).value();
+            var response = login.respond(message).value();
             if (response.errorCode() != Errors.NONE.code()) return Errors.forCode(response.errorCode());
             message = client.evaluateChallenge(response.authBytes());
         }
@@ -95,12 +95,12 @@ class SaslLoginTest {
     @Test
     void aUserLogsInWithEitherMechanism() throws SaslException {
         assertFalse(login.refusal(0).isEmpty());
-        assertEquals(Errors.NONE, logIn(ADA, 0));
+        assertEquals(Errors.NONE, logIn(ADA));
         assertTrue(login.isComplete());
         assertEquals("", login.refusal(1_000 * HOUR_NS));
 
         login = newLogin(Duration.ZERO);
-        assertEquals(Errors.NONE, logIn(BOB, 0));
+        assertEquals(Errors.NONE, logIn(BOB));
     }
 
     @Test
@@ -110,7 +110,7 @@ class SaslLoginTest {
                 new TestUser("ada", "secret", "SCRAM-SHA-256"),
                 new TestUser("ada", "guess", "SCRAM-SHA-512"))) {
             login = newLogin(Duration.ZERO);
-            assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(unknown, 0));
+            assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(unknown));
         }
         assertFalse(login.refusal(0).isEmpty());
         assertTrue(login.failure().startsWith("the login of user 'ada' has failed: "), login.failure());
@@ -123,23 +123,23 @@ class SaslLoginTest {
         assertEquals(Set.of("SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"), Set.copyOf(response.mechanisms()));
         assertEquals(
                 Errors.ILLEGAL_SASL_STATE.code(),
-                login.respond(new byte[10], 0).value().errorCode());
+                login.respond(new byte[10]).value().errorCode());
     }
 
     @Test
     void aUserOfTheListenerMayUseScramIfThatIsEnabled() throws SaslException {
         var eve = new TestUser("eve", "word", "SCRAM-SHA-512");
         passwords = Map.of("eve", "word", "ada", "word");
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(eve, 0));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(eve));
         Supplier<SaslLogin.Settings> enabled = () -> new SaslLogin.Settings(
                 Map.of(eve.mechanism(), Duration.ZERO), passwords, TokenVerifier.NONE, null, true);
         for (var wrong :
                 List.of(new TestUser("eve", "guess", eve.mechanism()), new TestUser("ada", "word", eve.mechanism()))) {
             login = newLogin(enabled);
-            assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(wrong, 0));
+            assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(wrong));
         }
         login = newLogin(enabled);
-        assertEquals(Errors.NONE, logIn(eve, 0));
+        assertEquals(Errors.NONE, logIn(eve));
         assertEquals("", login.refusal(0));
         passwords = Map.of();
         assertEquals("user 'eve' was removed from the settings of the listener", login.refusal(0));
@@ -147,7 +147,7 @@ class SaslLoginTest {
 
     @Test
     void aDeletedUserIsRefused() throws SaslException {
-        logIn(ADA, 0);
+        logIn(ADA);
         apply(new ScramUnset(new ScramUser("bob", BOB.mechanism())));
         assertEquals("", login.refusal(0));
         apply(new ScramUnset(new ScramUser("ada", ADA.mechanism())));
@@ -157,12 +157,12 @@ class SaslLoginTest {
     /// So clients can be restarted with it one by one.
     @Test
     void aNewPasswordMattersAtTheNextLogin() throws SaslException {
-        logIn(ADA, 0);
+        logIn(ADA);
         var changed = new TestUser("ada", "changed", ADA.mechanism());
         apply(changed.record());
         assertEquals("", login.refusal(0));
-        assertEquals(Errors.NONE, logIn(changed, 0));
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(ADA, 0));
+        assertEquals(Errors.NONE, logIn(changed));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(ADA));
     }
 
     @Test
@@ -207,12 +207,13 @@ class SaslLoginTest {
     @Test
     void aSessionIsExtendedByAnotherLoginOfTheSameUser() throws SaslException {
         login = newLogin(Duration.ofHours(1));
-        logIn(ADA, 0);
-        assertEquals("", login.refusal(HOUR_NS));
-        assertEquals(Errors.NONE, logIn(ADA, HOUR_NS));
-        assertEquals("", login.refusal(2 * HOUR_NS));
-        assertEquals("the session of the client has expired", login.refusal(2 * HOUR_NS + 1));
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(BOB, 2 * HOUR_NS));
+        logIn(ADA);
+        assertEquals("", login.refusal(clock.monotonicNs() + HOUR_NS));
+        clock.advance(3_600_000);
+        assertEquals(Errors.NONE, logIn(ADA));
+        assertEquals("", login.refusal(clock.monotonicNs() + HOUR_NS));
+        assertEquals("the session of the client has expired", login.refusal(clock.monotonicNs() + HOUR_NS + 1));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(BOB));
     }
 
     /// Creates a token of ada that is valid for an hour.
@@ -234,14 +235,14 @@ class SaslLoginTest {
         var token = createToken();
         for (var mechanism : List.of("SCRAM-SHA-256", "SCRAM-SHA-512")) {
             login = newLogin(Duration.ZERO);
-            assertEquals(Errors.NONE, logIn(clientWith(token, mechanism), 0));
+            assertEquals(Errors.NONE, logIn(clientWith(token, mechanism)));
             assertEquals(new KafkaPrincipal("User", "ada"), login.principal());
             assertTrue(login.principal().tokenAuthenticated());
-            assertEquals("", login.refusal(HOUR_NS));
-            assertEquals("the session of the client has expired", login.refusal(HOUR_NS + 1));
+            assertEquals("", login.refusal(clock.monotonicNs() + HOUR_NS));
+            assertEquals("the session of the client has expired", login.refusal(clock.monotonicNs() + HOUR_NS + 1));
         }
         login = newLogin(Duration.ZERO);
-        assertEquals(Errors.NONE, logIn(ADA, 0));
+        assertEquals(Errors.NONE, logIn(ADA));
         assertFalse(login.principal().tokenAuthenticated());
     }
 
@@ -249,32 +250,32 @@ class SaslLoginTest {
     void aTokenWithoutItsSecretIsRefused() throws SaslException {
         var token = createToken();
         var invented = new TestUser(token.id().toString(), "guess", ADA.mechanism(), Map.of("tokenauth", "true"));
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(invented, 0));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(invented));
 
         var client = clientWith(token, ADA.mechanism());
         login = newLogin(Duration.ZERO);
         apply(new DelegationTokenRemoved(token.id()));
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(client, 0));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(client));
         var missing = "the login with delegation token '%s' has failed: there is no such token, or it has expired";
         assertEquals(missing.formatted(token.id()), login.failure());
 
         createToken();
         clock.advance(3_600_001);
         login = newLogin(Duration.ZERO);
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(client, 0));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(client));
         assertEquals(missing.formatted(token.id()), login.failure());
 
         createToken();
         tokenSecrets = DelegationTokenSecrets.NONE;
         login = newLogin(Duration.ZERO);
-        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(client, 0));
+        assertEquals(Errors.SASL_AUTHENTICATION_FAILED, logIn(client));
     }
 
     /// Its owner or a renewer has let it expire sooner than it did at the login.
     @Test
     void aSessionEndsWhenItsDelegationTokenDoes() throws SaslException {
         var token = createToken();
-        assertEquals(Errors.NONE, logIn(clientWith(token, ADA.mechanism()), 0));
+        assertEquals(Errors.NONE, logIn(clientWith(token, ADA.mechanism())));
         apply(new DelegationTokenSet(token.withExpiry(clock.wallMs() + 1_000)));
         assertEquals("", login.refusal(0));
         clock.advance(1_001);
@@ -290,24 +291,27 @@ class SaslLoginTest {
         var client = clientWith(createToken(), ADA.mechanism());
         waitingChecks = new ArrayList<>();
         login.start(ADA.mechanism(), false);
-        var first = login.respond(client.client().evaluateChallenge(new byte[0]), 0);
+        var first = login.respond(client.client().evaluateChallenge(new byte[0]));
         assertFalse(first.isDone());
         waitingChecks.forEach(Runnable::run);
         assertEquals(Errors.NONE.code(), first.value().errorCode());
         login = newLogin(Duration.ZERO);
-        assertEquals(Errors.NONE, logIn(client, 0));
+        assertEquals(Errors.NONE, logIn(client));
         assertEquals(1, waitingChecks.size());
     }
 
     @Test
     void aSessionEndsWithItsToken() {
-        TokenVerifier verifier = token -> new TokenVerifier.Result.Valid(token, Duration.ofMinutes(1));
+        TokenVerifier verifier = token -> {
+            clock.advance(300); // the check of the signature
+            return new TokenVerifier.Result.Valid(token, Duration.ofMinutes(1));
+        };
         var settings = new SaslLogin.Settings(Map.of("OAUTHBEARER", Duration.ZERO), Map.of(), verifier);
         login = newLogin(() -> settings);
         assertEquals(Errors.NONE.code(), login.start("OAUTHBEARER", false).errorCode());
         var message = "n,,\u0001auth=Bearer ada\u0001\u0001".getBytes(UTF_8);
-        assertEquals(60_000, login.respond(message, 0).value().sessionLifetimeMs());
-        assertEquals("", login.refusal(HOUR_NS / 60));
-        assertEquals("the session of the client has expired", login.refusal(HOUR_NS / 60 + 1));
+        assertEquals(60_000, login.respond(message).value().sessionLifetimeMs());
+        assertEquals("", login.refusal(clock.monotonicNs() + HOUR_NS / 60));
+        assertEquals("the session of the client has expired", login.refusal(clock.monotonicNs() + HOUR_NS / 60 + 1));
     }
 }
