@@ -100,7 +100,7 @@ def grow_and_shrink(cluster, client):
     assert not cluster.api.get("services/millrace-3-external")
 
 
-def survive_outage(cluster):
+def survive_outage(cluster, client):
     step("full outage, after which one machine stays down and its partitions stay offline")
     cluster.millrace("topic create single --partitions 6 --replicas 1")
     cluster.run("sh", "-c", "seq 100 | sed 's/$/:value/' | millrace produce single --key-separator : --timeout 2m")
@@ -110,6 +110,13 @@ def survive_outage(cluster):
         pod.kill(loses_disk=pod.name == "millrace-2")
     until("new pods", lambda: all(cluster.pods[pod.name] is not pod for pod in killed[:2]))
     until("two nodes are ready", lambda: cluster.bootstrap_pods() == {"millrace-0", "millrace-1"}, 240)
+
+    # Pods are ready also while partitions wait for their election, after which the leader is alone for a moment.
+    def has_ended():
+        metadata = client.metadata("orders")
+        in_sync = {frozenset(partition.isrs) for partition in metadata.topics["orders"].partitions.values()}
+        return len(metadata.brokers) == 2 and in_sync == {frozenset(metadata.brokers)}
+    until("both nodes are in sync", has_ended)
 
 
 def restart_with_offline_partitions(cluster, client):
@@ -145,7 +152,7 @@ def test(engine):
             delete_two_pods(cluster)
         with traffic:
             grow_and_shrink(cluster, client)
-        survive_outage(cluster)
+        survive_outage(cluster, client)
         with traffic:
             restart_with_offline_partitions(cluster, client)
         uninstall(cluster)
