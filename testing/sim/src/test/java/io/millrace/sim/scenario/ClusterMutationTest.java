@@ -298,8 +298,7 @@ class ClusterMutationTest {
                         "heldAll",
                         new ReturnValue(true)),
                 new Mutation(
-                        "lose all groups when the coordinator changes",
-                        "L4",
+                        "lose all groups when the coordinator changes", "G3 L4",
                         "replica.host.StateMachineHost",
                         "replay",
                         new EmptyBody()),

@@ -115,7 +115,7 @@ class LinkMutationTest {
                 new Mutation("leave the log start behind", "K9", "replica.MirrorLog", "advanceStart", new EmptyBody()),
                 new Mutation(
                         "copy batches of the partition's own leader epoch",
-                        "K3 X5",
+                        "K9 K3 X5",
                         "link.mirror.LedMirror",
                         "ensureEpochAbove",
                         new ReturnValue(true)));
