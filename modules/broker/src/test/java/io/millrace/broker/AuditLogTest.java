@@ -95,7 +95,7 @@ class AuditLogTest {
         byte[] secret = BrokerFixture.TOKEN_SECRETS.secretOf(new Uuid(1, 2));
         send(ApiKeys.RENEW_DELEGATION_TOKEN, 2, new RenewDelegationTokenRequestData().setHmac(secret));
         send(ApiKeys.EXPIRE_DELEGATION_TOKEN, 2, new ExpireDelegationTokenRequestData().setHmac(secret));
-        var end = "\"on\":[\"a delegation token\"],\"allowed\":true,"
+        var end = "\"on\":[\"a delegation token, AAAAAAAAAAEAAAAAAAAAAg\"],\"allowed\":true,"
                 + "\"errors\":[\"DELEGATION_TOKEN_REQUEST_NOT_ALLOWED\"]}";
         assertEquals(
                 List.of(

@@ -3,6 +3,7 @@ package io.millrace.broker.audit;
 import io.millrace.broker.security.AclFields;
 import io.millrace.metadata.image.OwnerCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.request.login.DelegationTokenSecrets;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The names of what a request changes or reads. Values are left out, because they can be secrets.
@@ -98,9 +100,9 @@ final class AuditedNames {
             case CreateAclsRequestData r -> names(r.creations(), AuditedNames::rule);
             case DeleteAclsRequestData r -> names(r.filters(), AuditedNames::rules);
             case CreateDelegationTokenRequestData r ->
-                List.of("token of " + (r.ownerPrincipalName() == null ? "the client" : r.ownerPrincipalName()));
-            // these have the secret of the token, and not its id
-            case RenewDelegationTokenRequestData _, ExpireDelegationTokenRequestData _ -> List.of("a delegation token");
+                List.of("token of " + (Utils.isBlank(r.ownerPrincipalName()) ? "the client" : r.ownerPrincipalName()));
+            case RenewDelegationTokenRequestData r -> token(r.hmac());
+            case ExpireDelegationTokenRequestData r -> token(r.hmac());
             case DeleteGroupsRequestData r -> names(r.groupsNames(), AuditedNames::group);
             case OffsetDeleteRequestData r -> List.of(group(r.groupId()));
             case AlterShareGroupOffsetsRequestData r -> List.of(group(r.groupId()));
@@ -200,5 +202,10 @@ final class AuditedNames {
         } catch (UnreadableRecordException _) {
             return List.of(); // the handler refuses it
         }
+    }
+
+    private static List<String> token(byte[] secret) {
+        return List.of("a delegation token"
+                + DelegationTokenSecrets.claimedId(secret).map(id -> ", " + id).orElse(""));
     }
 }

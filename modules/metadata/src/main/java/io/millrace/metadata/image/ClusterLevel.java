@@ -120,8 +120,8 @@ public enum ClusterLevel {
     /// read such requests.
     public static final ClusterLevel USER_GROUPS = LARGE_CLUSTERS;
 
-    /// The metadata has revoked console sessions, and the groups of the owners of delegation tokens. Older releases
-    /// cannot read these records.
+    /// The metadata has revoked console sessions, and the groups of the owners of delegation tokens. Older
+    /// releases cannot read these records.
     public static final ClusterLevel STORED_LOGINS = SPLITS;
 
     /// The name of the feature in [ClusterProperties#features()].

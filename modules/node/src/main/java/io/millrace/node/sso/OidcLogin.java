@@ -213,8 +213,8 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
                 renewals.encrypt(content, renewal.remaining()));
     }
 
-    /// UserInfo completes a new ID token (OpenID Connect Core, 5.4), and overrides an old ID token. If it cannot be
-    /// read, a login that needs its groups fails, because they may have denials.
+    /// UserInfo completes a new ID token (OpenID Connect Core, 5.4), and overrides an old ID token. If it cannot
+    /// be read, a login that needs its groups fails, because they may have denials.
     private Map<String, Object> currentClaims(OidcProvider provider, OIDCTokens tokens, JWTClaimsSet idToken)
             throws Problem, InterruptedException {
         var claims = idToken.getClaims();

@@ -81,16 +81,19 @@ public final class DelegationTokenSecrets {
 
     /// The token that has this secret, or this [handle][#handleOf].
     public Optional<Uuid> findToRevoke(byte[] secret) {
+        return secret.length == ID_BYTES ? claimedId(secret) : find(secret);
+    }
+
+    /// The id with which a secret or a handle begins. It is not verified, and is no secret itself.
+    public static Optional<Uuid> claimedId(byte[] secret) {
         var bytes = ByteBuffer.wrap(secret);
-        return secret.length == ID_BYTES ? Optional.of(new Uuid(bytes.getLong(), bytes.getLong())) : find(secret);
+        return secret.length < ID_BYTES ? Optional.empty() : Optional.of(new Uuid(bytes.getLong(), bytes.getLong()));
     }
 
     /// The token that has this secret. It may be deleted by now.
     public Optional<Uuid> find(byte[] secret) {
         if (secret.length != ID_BYTES + HMAC_BYTES) return Optional.empty();
-        var bytes = ByteBuffer.wrap(secret);
-        var id = new Uuid(bytes.getLong(), bytes.getLong());
-        return MessageDigest.isEqual(secretOf(id), secret) ? Optional.of(id) : Optional.empty();
+        return claimedId(secret).filter(id -> MessageDigest.isEqual(secretOf(id), secret));
     }
 
     /// Whether [#credential] takes microseconds.

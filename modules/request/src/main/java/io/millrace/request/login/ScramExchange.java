@@ -148,7 +148,8 @@ final class ScramExchange implements SaslExchange {
 
     private LoginStep verify(Challenge asked, ScramFinalMessage answer) throws SaslException {
         if (!answer.nonce().equals(asked.nonce()))
-            return refuseUser("the client has changed the nonce; it is known of librdkafka before 2.6.1");
+            return refuseUser(
+                    "the client has changed the nonce, as librdkafka before 2.6.1 does: upgrade it, or use PLAIN");
         var signed = (asked.messages() + "," + answer.signed()).getBytes(UTF_8);
         var proof = answer.proof();
         var storedKey = asked.credential().storedKey();

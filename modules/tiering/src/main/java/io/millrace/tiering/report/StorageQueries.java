@@ -134,7 +134,8 @@ public final class StorageQueries {
     private Promise<StorageAnswer> noStore() {
         return Promise.completed(new StorageAnswer.Failed(
                 Errors.INVALID_CONFIG,
-                "node %d has no object store: start it with --object-store".formatted(context.nodeId())));
+                "node %d has no object store, so nothing is backed up. For future backups, start it with --object-store"
+                        .formatted(context.nodeId())));
     }
 
     private Promise<StorageAnswer> status(Shard caller) {

@@ -298,7 +298,8 @@ class ClusterMutationTest {
                         "heldAll",
                         new ReturnValue(true)),
                 new Mutation(
-                        "lose all groups when the coordinator changes", "G3 L4",
+                        "lose all groups when the coordinator changes",
+                        "G3 L4",
                         "replica.host.StateMachineHost",
                         "replay",
                         new EmptyBody()),
