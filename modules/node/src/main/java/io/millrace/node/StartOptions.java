@@ -132,7 +132,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
                                      options; see docs/start/containers.md.
               --help                 Show this.
 
-            Settings have Kafka's names; docs/reference/configuration.md lists them. Options override --set, and --set files.
+            Settings have Kafka's names; docs/reference/configuration.md lists them.
+            Options override --set, and --set files.
 
             Exit codes:
               1    the node could not start; a message says why
