@@ -36,7 +36,7 @@ final class LogOperations {
 
     /// Appends one batch, sometimes in a newer leader epoch.
     void append(ExpectedLog expected, Log log) throws IOException {
-        int epoch = Math.max(log.epochs().latest(), 0);
+        int epoch = latestEpoch(expected, log);
         if (random.nextInt(20) == 0) epoch++;
         var batch = batches.next(expected, clock.wallMs());
         if (!(log.producers().check(batch) instanceof ProducerStateTable.Check.Fresh)) {
@@ -134,7 +134,7 @@ final class LogOperations {
 
     /// Starts a new leader epoch without appending anything.
     void startEpoch(ExpectedLog expected, Log log) {
-        int epoch = log.epochs().latest() + 1 + random.nextInt(2);
+        int epoch = latestEpoch(expected, log) + 1 + random.nextInt(2);
         trace(() -> "leader epoch %d starts in %s".formatted(epoch, expected.name()));
         expected.leaderEpoch = Math.max(expected.leaderEpoch, epoch);
         log.epochs().assign(epoch, log.endOffset());
@@ -142,5 +142,11 @@ final class LogOperations {
 
     private void trace(Supplier<String> what) {
         if (trace != null) trace.accept(what.get());
+    }
+
+    /// A truncation to the start offset empties the history. Epochs still never go back, since the controller assigns
+    /// them.
+    private static int latestEpoch(ExpectedLog expected, Log log) {
+        return log.epochs().latest() < 0 ? expected.leaderEpoch : log.epochs().latest();
     }
 }
