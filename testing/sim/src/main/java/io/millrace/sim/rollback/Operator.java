@@ -96,21 +96,40 @@ final class Operator {
         var topic = topics.get(random.nextInt(topics.size()));
         switch (random.nextInt(6)) {
             case 0 -> create("topic-" + timeline.nowMs(), 1 + random.nextInt(running.size()));
-            case 1 ->
-                run(
-                        "growing " + topic.name(),
-                        admin.setPartitionCount(topic.name(), topic.partitions().size() + 1));
+            case 1 -> grow(topic);
             default -> move(topic.name());
         }
         timeline.runFor(random.nextInt(2_500));
     }
 
+    /// Adds a partition, and moves it so that it gets a later leader epoch.
+    private void grow(Topic topic) {
+        int added = topic.partitions().size();
+        if (run("growing " + topic.name(), admin.setPartitionCount(topic.name(), added + 1))) move(topic.name(), added);
+    }
+
+    /// Adds the partitions again that a restore has taken away.
+    void repeatGrowths(ClusterImage before) {
+        for (var topic : topics(before)) {
+            int count = topic.partitions().size();
+            if (site.image()
+                    .topic(topic.id())
+                    .filter(now -> now.partitions().size() < count)
+                    .isPresent())
+                run("growing " + topic.name() + " again", admin.setPartitionCount(topic.name(), count));
+        }
+    }
+
     /// Begins to move the first partition to some of the nodes that run.
     void move(String topic) {
+        move(topic, 0);
+    }
+
+    private void move(String topic, int partition) {
         var nodes = new ArrayList<>(running);
         Collections.shuffle(nodes, random);
         var replicas = nodes.subList(0, 1 + random.nextInt(nodes.size()));
-        run("moving %s to %s".formatted(topic, replicas), admin.move(topic, 0, replicas));
+        run("moving %s-%d to %s".formatted(topic, partition, replicas), admin.move(topic, partition, replicas));
     }
 
     /// Moves the first partition to all nodes that run, as the balancer replaces a lost node.

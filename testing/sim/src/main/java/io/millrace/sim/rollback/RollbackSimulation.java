@@ -1,6 +1,7 @@
 package io.millrace.sim.rollback;
 
 import io.millrace.config.OutageSettings;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.client.Timeline;
@@ -99,9 +100,10 @@ public final class RollbackSimulation implements Simulation {
                     : null;
             var kept = new ArrayList<>(scope == Scope.ALL ? withoutAudit(0) : List.of());
             workUntilOutage();
+            var beforeOutage = site.image();
             kept.addAll(restore(snapshots));
             int firstAfter = clients.acknowledged().size();
-            restart();
+            restart(beforeOutage);
             kept.addAll(withoutAudit(firstAfter));
             check(kept);
             if (mirror != null) mirror.check();
@@ -180,7 +182,7 @@ public final class RollbackSimulation implements Simulation {
                 .toList();
     }
 
-    private void restart() {
+    private void restart(ClusterImage beforeOutage) {
         if (scope != Scope.NOBODY && random.nextInt(4) > 0) {
             var late = List.of(pick(nodes), scope == Scope.FIRST_NODE_BEFORE_GROWTH ? pick(nodes) : 0);
             operator.start(nodes.stream().filter(id -> !late.contains(id)).toList());
@@ -195,6 +197,7 @@ public final class RollbackSimulation implements Simulation {
             work(random.nextInt(3));
         }
         start(nodes);
+        operator.repeatGrowths(beforeOutage);
         work(1);
         clients.stop();
         timeline.runFor(Operator.RETENTION_MS);

@@ -144,8 +144,8 @@ final class LogOperations {
         if (trace != null) trace.accept(what.get());
     }
 
-    /// A truncation to the start offset empties the history. Epochs still never go back, since the controller assigns
-    /// them.
+    /// A truncation to the start offset empties the history. Epochs still never go back, since the controller
+    /// assigns them.
     private static int latestEpoch(ExpectedLog expected, Log log) {
         return log.epochs().latest() < 0 ? expected.leaderEpoch : log.epochs().latest();
     }
