@@ -56,6 +56,10 @@ final class PartitionProducer {
 
         private boolean wasSent;
 
+        /// Whether an earlier batch was resent since this one was last sent. A new leader may acknowledge that retry
+        /// before the old leader's response to this batch arrives.
+        private boolean isAheadOfRetry;
+
         /// @param number counts the batches of this partition, from 0
         Batch(int number, ByteBuffer bytes, List<Long> recordIds) {
             this.number = number;
@@ -148,6 +152,8 @@ final class PartitionProducer {
                 if (isEarlierUnanswered && batch.wasSent) break;
                 batch.wasSent = true;
                 batch.isInFlight = true;
+                batch.isAheadOfRetry = false;
+                for (var other : unacknowledged) other.isAheadOfRetry |= other.number > batch.number;
                 client.<ProduceResponseData>send(leader, request(batch), identity.produceVersion(), timeoutMs)
                         .thenAccept(result -> onResponse(
                                 batch,
@@ -186,8 +192,9 @@ final class PartitionProducer {
             sendWaiting();
             return;
         }
-        // a batch is out of order when an earlier one must still be resent
-        boolean isEarly = code == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && unacknowledged.getFirst() != batch;
+        // a batch is out of order when an earlier one must still be resent, or was resent after it
+        boolean isEarly = code == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+                && (unacknowledged.getFirst() != batch || batch.isAheadOfRetry);
         boolean mustRetry = isEarly
                 || RETRIABLE.contains(code)
                 || callback.onError(code, "%s; response %s".formatted(this, lastResponse));
