@@ -55,6 +55,7 @@ public enum PrivateTag {
     OWN_OFFSET(20_024),
     GENERATION(20_043),
     OTHER_READERS(20_050),
+    LISTED_COORDINATORS(20_180),
     DELETED_UNREAD(20_095),
     /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.
     READERS_OF(20_082),

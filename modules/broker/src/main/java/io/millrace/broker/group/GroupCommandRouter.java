@@ -7,6 +7,7 @@ import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
@@ -47,6 +48,6 @@ interface GroupCommandRouter {
     /// A consumer has got these offsets, and will go on from them.
     default void onOffsetsFetched(Shard caller, String group, List<FetchedOffset> offsets) {}
 
-    /// Submits a command to every group coordinator shard of this node.
-    Promise<List<GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command);
+    /// Submits a command to every group coordinator shard of this node. The responses are by partition.
+    Promise<Map<Integer, GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command);
 }

@@ -152,8 +152,8 @@ public final class GroupCoordinator
     }
 
     @Override
-    public Promise<List<GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command) {
-        return coordinators.submitToAll(caller, command);
+    public Promise<Map<Integer, GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command) {
+        return coordinators.submitToEach(caller, command);
     }
 
     @Override

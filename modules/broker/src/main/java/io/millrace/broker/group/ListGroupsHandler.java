@@ -4,14 +4,18 @@ import io.millrace.coordinator.group.state.GroupCommand.ListAll;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Listed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.ListedCoordinatorsField;
 import io.millrace.wire.PrivateTag;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -37,22 +41,35 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData
                 .orElse("");
         return groups.submitToAll(context.shard(), token -> new ListAll(token, states, types, topic))
                 .map(results -> {
-                    var response = response(context, results);
+                    var response = response(context, results.values());
                     // the right to describe the cluster shows the names of groups, but not what they read
                     if (!topic.isEmpty())
                         response.groups()
                                 .removeIf(group -> !access.allowsForGroup(Operation.DESCRIBE, group.groupId()));
-                    return response;
+                    return PrivateTag.LISTED_COORDINATORS.isIn(request)
+                            ? withCoordinators(context, results, response)
+                            : response;
                 });
     }
 
-    private static ListGroupsResponseData response(RequestContext context, List<GroupResponse> results) {
+    private static ListGroupsResponseData withCoordinators(
+            RequestContext context, Map<Integer, GroupResponse> results, ListGroupsResponseData response) {
+        int partitions = context.image()
+                .topic(TopicNameRules.CONSUMER_OFFSETS)
+                .map(offsets -> offsets.partitions().size())
+                .orElse(0);
+        var listed = new BitSet();
+        results.forEach((partition, result) -> listed.set(partition, result instanceof Listed));
+        return ListedCoordinatorsField.with(partitions, listed, response);
+    }
+
+    private static ListGroupsResponseData response(RequestContext context, Collection<GroupResponse> results) {
         var response = new ListGroupsResponseData();
         for (var result : results) {
             switch (result) {
                 case Listed listed ->
                     listed.groups().forEach(group -> response.groups().add(listed(group)));
-                // Another node coordinates these groups since, and lists them.
+                // Another node may list these groups by now. A ListedCoordinatorsField shows whether one does.
                 case Refused refused
                 when GroupErrorMapping.toClientError(refused.code()) == Errors.NOT_COORDINATOR -> {}
                 case Refused refused -> {

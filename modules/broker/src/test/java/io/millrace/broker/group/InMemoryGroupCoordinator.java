@@ -15,7 +15,6 @@ import io.millrace.model.statemachine.Effect;
 import io.millrace.replica.Shard;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.Uuid;
@@ -67,8 +66,8 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
     }
 
     @Override
-    public Promise<List<GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> commandFor) {
-        return submit(caller, "", commandFor).map(List::of);
+    public Promise<Map<Integer, GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> commandFor) {
+        return submit(caller, "", commandFor).map(response -> Map.of(0, response));
     }
 
     /// Runs a command, and those that follow from it.

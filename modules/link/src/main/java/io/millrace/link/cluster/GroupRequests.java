@@ -5,6 +5,7 @@ import io.millrace.link.connection.Call;
 import io.millrace.model.Task;
 import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.ListedCoordinatorsField;
 import io.millrace.wire.OwnOffsetField;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
@@ -48,26 +49,43 @@ public final class GroupRequests {
     /// The groups that one broker coordinates.
     public static Task<List<ListedGroup>> list(Brokers brokers, int node) {
         var call = Call.of(new ListGroupsRequestData(), 0, 5, ListGroupsResponseData.class);
-        return brokers.send(node, call).then(response -> {
-            if (response.errorCode() != 0)
-                return Task.failed(
-                        "broker %d does not list its groups: %s".formatted(node, Errors.forCode(response.errorCode())));
-            if (response.groups().size() > MAX_GROUPS)
-                return Task.failed("broker %d has more than %d groups".formatted(node, MAX_GROUPS));
-            return Task.of(response.groups().stream()
-                    .map(group -> new ListedGroup(
-                            group.groupId(),
-                            node,
-                            group.groupType().equalsIgnoreCase("share"),
-                            group.groupState(),
-                            group.protocolType().equals("connect")))
-                    .sorted(Comparator.comparing(ListedGroup::name))
-                    .toList());
-        });
+        return brokers.send(node, call).then(response -> groupsIn(response, node));
     }
 
     public static Task<List<ListedGroup>> list(Brokers brokers) {
         return Task.flatCollect(brokers.nodes(), node -> list(brokers, node));
+    }
+
+    /// The same, for a step that is not repeated: fails if the groups of a coordinator are known to be missing.
+    public static Task<List<ListedGroup>> listAll(Brokers brokers) {
+        var call =
+                new Call<>(ApiKeys.LIST_GROUPS, 0, 5, ListedCoordinatorsField::request, ListGroupsResponseData.class);
+        var responses = new ArrayList<ListGroupsResponseData>();
+        return Task.flatCollect(
+                        brokers.nodes(),
+                        node -> brokers.send(node, call)
+                                .onSuccess(responses::add)
+                                .then(response -> groupsIn(response, node)))
+                .then(groups -> ListedCoordinatorsField.isAnyMissing(responses)
+                        ? Task.failed("some groups have no coordinator")
+                        : Task.of(groups));
+    }
+
+    private static Task<List<ListedGroup>> groupsIn(ListGroupsResponseData response, int node) {
+        if (response.errorCode() != 0)
+            return Task.failed(
+                    "broker %d does not list its groups: %s".formatted(node, Errors.forCode(response.errorCode())));
+        if (response.groups().size() > MAX_GROUPS)
+            return Task.failed("broker %d has more than %d groups".formatted(node, MAX_GROUPS));
+        return Task.of(response.groups().stream()
+                .map(group -> new ListedGroup(
+                        group.groupId(),
+                        node,
+                        group.groupType().equalsIgnoreCase("share"),
+                        group.groupState(),
+                        group.protocolType().equals("connect")))
+                .sorted(Comparator.comparing(ListedGroup::name))
+                .toList());
     }
 
     /// A group by its name; empty if it does not exist.

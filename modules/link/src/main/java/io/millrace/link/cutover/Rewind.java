@@ -157,7 +157,7 @@ public record Rewind(
         if (!coordinators.stream().allMatch(PartitionState::hasLeader))
             return Task.failed("some groups have no coordinator");
         var limits = OffsetLimits.atForks(image, mirrors);
-        return GroupRequests.list(cluster).then(groups -> Task.collect(groups, group -> handOver(group, limits)));
+        return GroupRequests.listAll(cluster).then(groups -> Task.collect(groups, group -> handOver(group, limits)));
     }
 
     private Task<Boolean> handOver(GroupRequests.ListedGroup group, OffsetLimits limits) {

@@ -84,8 +84,11 @@ final class OffsetSync {
     }
 
     private Task<List<Trouble>> run(Round round) {
-        var listed = Task.flatCollect(
-                source.nodes(), node -> GroupRequests.list(source, node).then(groups -> copyAll(round, groups)));
+        var listed = round.isFinal()
+                ? GroupRequests.listAll(source).then(groups -> copyAll(round, groups))
+                : Task.flatCollect(
+                        source.nodes(),
+                        node -> GroupRequests.list(source, node).then(groups -> copyAll(round, groups)));
         return listed.then(troubles -> copyUnlisted(round).map(_ -> troubles));
     }
 

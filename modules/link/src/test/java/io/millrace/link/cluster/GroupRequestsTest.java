@@ -55,4 +55,14 @@ class GroupRequestsTest {
         assertEquals(new Result.Success<>(false), new StreamsSource("Empty").hasMembers("app"));
         assertEquals(new Result.Success<>(false), new StreamsSource("Stable").hasMembers("deleted"));
     }
+
+    @Test
+    void theListOfASourceThatDoesNotNameItsCoordinatorsIsAccepted() {
+        assertEquals(
+                new Result.Success<>(1),
+                GroupRequests.listAll(new StreamsSource("Empty"))
+                        .map(List::size)
+                        .result()
+                        .value());
+    }
 }

@@ -17,6 +17,7 @@ import io.millrace.wire.OtherReadersField;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 public record OtherReadersHandler(
         ApiHandler<ListGroupsRequestData, ListGroupsResponseData> others,
         GroupPositionsHandler.Coordinators coordinators,
-        BiFunction<Shard, LongFunction<GroupCommand>, Promise<List<GroupResponse>>> submitToAll,
+        BiFunction<Shard, LongFunction<GroupCommand>, Promise<Map<Integer, GroupResponse>>> submitToAll,
         Shards shards)
         implements ApiHandler<ListGroupsRequestData, ListGroupsResponseData> {
 
@@ -81,7 +82,8 @@ public record OtherReadersHandler(
     private Promise<Boolean> mayHaveSubscribers(RequestContext context, String topic, String queue) {
         return submitToAll
                 .apply(context.shard(), token -> new GroupCommand.ListAll(token, Set.of(), Set.of(), topic))
-                .map(responses -> responses.stream().anyMatch(response -> mayHaveSubscribers(response, queue)));
+                .map(responses ->
+                        responses.values().stream().anyMatch(response -> mayHaveSubscribers(response, queue)));
     }
 
     private static boolean mayHaveSubscribers(GroupResponse response, String queue) {
