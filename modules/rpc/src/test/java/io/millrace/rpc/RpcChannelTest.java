@@ -145,7 +145,14 @@ class RpcChannelTest {
                 if (i < 100) assertTrue(TestNode.get(replies.get(i)) instanceof Response);
                 else TestNode.failure(FailureKind.CONNECTION_LOST, replies.get(i));
             }
-            TestNode.failure(FailureKind.CONNECTION_REFUSED, TestNode.send(channel, "and now?"));
+            // The port can stay open for a moment: a process that another test is starting has a copy of the socket.
+            TestNode.await(
+                    "a refused connection",
+                    () -> assertInstanceOf(
+                                            RpcResult.Failed.class,
+                                            TestNode.send(channel, "and now?").join())
+                                    .kind()
+                            == FailureKind.CONNECTION_REFUSED);
         }
     }
 
