@@ -17,6 +17,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files that a log has deleted or renamed are back, as after a copy of its directory over an earlier copy.
 class StaleFilesTest {
@@ -59,6 +61,39 @@ class StaleFilesTest {
         table.rig.close();
         assertEquals(List.of(), table.rig.open().quarantinedRanges());
         assertEquals(1, table.rig.log().endOffset());
+    }
+
+    /// A power failure has undone the last rename of a compaction, so nothing overwrites the earlier segment.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSegmentThatIsBackDoesNotReplaceACurrentSwapFile(boolean isOfEarlierTopic) throws IOException {
+        var table = new CompactionFixture();
+        var rig = table.rig;
+        for (int i = 0; i < 6; i++) table.put("old=" + i);
+        var segment = rig.file(0, LogFileNames.LOG_SUFFIX);
+        var topicId = table.dir().resolve(LogFileNames.TOPIC_ID_PREFIX + rig.topicId);
+        var earlier = Map.of(segment, rig.disk.bytes(segment), topicId, new byte[0]);
+        if (isOfEarlierTopic) {
+            rig.logDirectory().delete(rig.topicId, LogFixture.TOPIC, 0);
+            rig.topicId = new Uuid(3, 3);
+            rig.openLog();
+        } else {
+            rig.log().truncateTo(0);
+        }
+        for (var record : List.of("a=1", "b=1", "b=2")) table.put(record);
+        table.roll();
+        rig.work.runDelayed();
+        table.clean();
+        table.put("c=1");
+        var records = table.records();
+        rig.work.runCommits();
+        rig.kill();
+        rig.disk.rename(segment, rig.file(0, LogFileNames.LOG_SUFFIX + LogFileNames.SWAP_SUFFIX));
+        earlier.forEach(rig.disk::replaceContent);
+
+        rig.open();
+
+        assertEquals(records, table.records());
     }
 
     /// Random changes of a log. Its batches have the same size, so that old and new segments often look alike.

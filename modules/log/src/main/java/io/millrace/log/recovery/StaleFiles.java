@@ -26,7 +26,7 @@ final class StaleFiles {
         // without its own id, somebody has given the directory to this topic on purpose
         boolean hasEarlierTopic = !otherIds.isEmpty() && files.contains(ownId);
         if (SwapRecovery.isNeeded(files)) {
-            new SwapRecovery(dir).run();
+            new SwapRecovery(dir, hasEarlierTopic).run();
             files = disk.list(dir.path());
         }
         if (LogFileNames.offsetsOf(files, LogFileNames.LOG_SUFFIX).size() > 1

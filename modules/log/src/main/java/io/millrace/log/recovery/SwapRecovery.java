@@ -2,13 +2,16 @@ package io.millrace.log.recovery;
 
 import io.millrace.disk.BadSectorException;
 import io.millrace.disk.Disk;
+import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.segment.BatchCursor;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +31,11 @@ final class SwapRecovery {
     private final PartitionDir partitionDir;
     private final Disk disk;
     private final Path dir;
+    private final boolean hasEarlierTopic;
 
-    SwapRecovery(PartitionDir partitionDir) {
+    /// @param hasEarlierTopic whether there are files of an earlier topic of the same name
+    SwapRecovery(PartitionDir partitionDir, boolean hasEarlierTopic) {
+        this.hasEarlierTopic = hasEarlierTopic;
         this.partitionDir = partitionDir;
         this.disk = partitionDir.disk();
         this.dir = partitionDir.path();
@@ -67,7 +73,7 @@ final class SwapRecovery {
             disk.delete(swap);
             return;
         }
-        if (end >= 0 && isRedundant(base, end) && !isCompactedFromLog(base, contents)) {
+        if (end >= 0 && isRedundant(base, end) && !isCompactedFromLog(base, contents) && !isSegmentStale(base, end)) {
             LOG.info("{} is deleted: the log is complete without it", swap);
             disk.delete(swap);
             disk.syncDirectory(dir);
@@ -119,6 +125,34 @@ final class SwapRecovery {
             log = new Contents(next.end(), next.lastEpoch(), log.recordCount() + next.recordCount());
         }
         return log.end() == swap.end() && log.lastEpoch() == swap.lastEpoch() && log.recordCount() > swap.recordCount();
+    }
+
+    /// Whether the segment at `base` is the file that is back, from before a truncation or from an earlier topic.
+    /// Compaction merges whole, flushed segments. So the `.swap` file ends where a segment of the last flush
+    /// begins, and any version of the segment would too.
+    private boolean isSegmentStale(long base, long swapEnd) throws IOException {
+        var segment = file(base, LogFileNames.LOG_SUFFIX);
+        var flushed = flushedSizes();
+        return flushed.containsKey(base)
+                && flushed.containsKey(swapEnd)
+                && disk.exists(file(swapEnd, LogFileNames.LOG_SUFFIX))
+                && disk.exists(segment)
+                && flushed.get(base) != disk.sizeBytes(segment)
+                && !flushed.containsKey(read(segment, base).end());
+    }
+
+    /// The sizes of the segments at the last flush, by base offset; empty if the checkpoint may be out of date.
+    private Map<Long, Long> flushedSizes() throws IOException {
+        var points = partitionDir.checkpoints();
+        var entries = new SegmentCheckpoint(partitionDir, disk.list(dir)).entries();
+        // a log that has never rolled may have no checkpoint of its own
+        if (entries.isEmpty() || (hasEarlierTopic && points.firstDirtyOffset(partitionDir.name()) <= 0))
+            return Map.of();
+        long recoveryPoint = points.recoveryPoint(partitionDir.name());
+        var last = entries.getLast();
+        if (recoveryPoint < last.baseOffset() || recoveryPoint > last.endOffset()) return Map.of();
+        return entries.stream()
+                .collect(Collectors.toMap(SegmentCheckpoint.Entry::baseOffset, SegmentCheckpoint.Entry::sizeBytes));
     }
 
     private Contents read(Path segment, long base) throws IOException {
