@@ -46,7 +46,9 @@ class QuickStartsScenario {
                     .partitionsToOffsetAndMetadata()
                     .get();
             assertEquals(
-                    3, offsets.get(new TopicPartition("hello-" + language, 0)).offset());
+                    3,
+                    TestTopics.getValue(offsets, new TopicPartition("hello-" + language, 0))
+                            .offset());
         }
     }
 

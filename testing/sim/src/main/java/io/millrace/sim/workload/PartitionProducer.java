@@ -56,8 +56,8 @@ final class PartitionProducer {
 
         private boolean wasSent;
 
-        /// Whether an earlier batch was resent since this one was last sent. A new leader may acknowledge that retry
-        /// before the old leader's response to this batch arrives.
+        /// Whether an earlier batch was resent since this one was last sent. A new leader may acknowledge that
+        /// retry before the old leader's response to this batch arrives.
         private boolean isAheadOfRetry;
 
         /// @param number counts the batches of this partition, from 0
