@@ -30,6 +30,7 @@ request GET nodes
 request GET quorum
 request GET moves
 request GET quotas
+request PATCH 'quotas?dry_run=true' --data '{"client_id": "billing", "name": "producer_byte_rate", "limit": 1048576}'
 request GET clients
 request GET transactions
 request GET 'metrics/history?hours=1' --output /dev/null
@@ -192,6 +193,7 @@ echo '# The user gets a bearer token, renews it, and revokes it'
 request DELETE "users/$user"
 
 echo
-echo '# Delete the topic, and get the description of the API for other tools'
+echo '# Empty and delete the topic, and get the description of the API for other tools'
+request DELETE "topics/$topic/messages"
 request DELETE "topics/$topic"
 request GET openapi.json --output /dev/null
