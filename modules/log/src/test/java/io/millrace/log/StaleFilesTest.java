@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
@@ -61,6 +62,35 @@ class StaleFilesTest {
         table.rig.close();
         assertEquals(List.of(), table.rig.open().quarantinedRanges());
         assertEquals(1, table.rig.log().endOffset());
+    }
+
+    /// A table with one key has the same size after each compaction. So the earlier checkpoint and time index seem
+    /// to describe the merged segment.
+    @Test
+    void aMergedSegmentIsNotTakenForItsEarlierVersion() throws IOException {
+        var table = new CompactionFixture();
+        var rig = table.rig;
+        for (int i = 0; i < 4; i++) table.put("a=" + i);
+        table.roll();
+        rig.work.runDelayed();
+        table.clean();
+        for (int i = 4; i < 7; i++) table.put("a=" + i);
+        table.roll();
+        rig.work.runDelayed();
+        var earlier = new TreeMap<Path, byte[]>();
+        for (var file : List.of(
+                table.dir().resolve(LogFileNames.SEGMENT_CHECKPOINT),
+                rig.file(0, LogFileNames.TIME_INDEX_SUFFIX),
+                rig.file(4, LogFileNames.LOG_SUFFIX))) earlier.put(file, rig.disk.bytes(file));
+        table.clean();
+        var records = table.records();
+        rig.kill();
+        earlier.forEach(rig.disk::replaceContent);
+
+        rig.open();
+
+        assertEquals(Set.of(0L, 7L), LogFileNames.offsetsOf(rig.disk.list(table.dir()), LogFileNames.LOG_SUFFIX));
+        assertEquals(records, table.records());
     }
 
     /// A power failure has undone the last rename of a compaction, so nothing overwrites the earlier segment.

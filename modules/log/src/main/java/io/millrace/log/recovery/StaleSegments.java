@@ -1,5 +1,6 @@
 package io.millrace.log.recovery;
 
+import io.millrace.disk.BadSectorException;
 import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.segment.Segment;
@@ -89,12 +90,25 @@ final class StaleSegments {
 
     /// Whether the batches need not be read. Without a checkpoint, that could be all batches of the node.
     private boolean isKnownToEndAt(Segment segment, long nextBase) throws IOException {
-        if (!listed.isEmpty() || hasEarlierTopic) return listedEnd(segment) == nextBase && listed.containsKey(nextBase);
+        if (!listed.isEmpty() || hasEarlierTopic)
+            return listedEnd(segment) == nextBase && listed.containsKey(nextBase) && !mayBeMerged(segment, nextBase);
         // the index of a compacted segment may be from before a merge
         return !isCompacted
                 && nextBase < recoveryPoint
                 && segment.timeIndex().count() > 0
                 && segment.timeIndex().readLastOffset() < nextBase;
+    }
+
+    /// A merge can leave the size of a segment as it was, and its earlier time index may be back. So this reads the
+    /// headers after the last entry of the offset index.
+    private boolean mayBeMerged(Segment segment, long nextBase) throws IOException {
+        try {
+            return isCompacted && segment.boundaryAtOrBefore(nextBase).positionBytes() < segment.sizeBytes();
+        } catch (BadSectorException _) {
+            return true;
+        } finally {
+            segment.files().close();
+        }
     }
 
     /// Where a segment ends according to the checkpoint; -1 if its files have changed since.
