@@ -37,6 +37,10 @@ final class ReplicaModel {
     private int diskNumber = 1;
     private int repairCount;
     private boolean hasMovedAway;
+
+    /// It has reported deleted records as missing. So it leaves the ISR, truncates its log there, and fetches again.
+    private boolean mayFetchAgain;
+
     private boolean isTableCheckDue;
     private int committedBatches;
 
@@ -204,7 +208,7 @@ final class ReplicaModel {
         long start = localStart(current);
         if (reader.endOffset() < current.logEndOffset()) {
             reader.readNewBatches(
-                    host.disk(), current.logEndOffset(), batch -> addBatch(batch, reader.endOffset(), start));
+                    host.disk(), current.logEndOffset(), batch -> addBatch(current, batch, reader.endOffset()));
         }
         // batches are committed atomically
         while (committedBatches < batches.size()
@@ -217,8 +221,14 @@ final class ReplicaModel {
     /// Adds a new batch.
     ///
     /// @param endOffset the end offset of the previous batch
-    /// @param start     the log start offset
-    private void addBatch(RecordBatch batch, long endOffset, long start) {
+    private void addBatch(Partition current, RecordBatch batch, long endOffset) {
+        // A full disk deletes segments without writing the start offset. If a part of such a segment is back, the
+        // replica cannot know that the rest was deleted, and has to report it as missing.
+        boolean followsDeletedRecords = batch.baseOffset() > endOffset
+                && batch.baseOffset() <= lineage.deletedBefore()
+                && current.hasCorruptRecords();
+        mayFetchAgain |= followsDeletedRecords;
+        long start = followsDeletedRecords ? batch.baseOffset() : localStart(current);
         if (batch.baseOffset() > Math.max(endOffset, start) && !lineage.mayHaveGaps())
             throw new InvariantViolation(
                     "R9", "%s, but no records from %d to %s".formatted(this, Math.max(endOffset, start), batch));
@@ -265,6 +275,8 @@ final class ReplicaModel {
     private void onLogOpened(Partition opened) {
         // a failed sync may drop what is only in the page cache; such a replica must not be electable (R9)
         boolean mayLackRecords = isDiskLost() || (isInPageCache && repairCount < host.repairCount());
+        mayLackRecords |= mayFetchAgain && opened.logEndOffset() <= lineage.deletedBefore();
+        mayFetchAgain = false;
         // a replica that has missed a tombstone starts anew; it must not be electable either
         boolean mayStartAnew = hasMovedAway || durableCommittedEnd() < lineage.purgedEnd();
         if (!mayLackRecords && !mayStartAnew && opened.logEndOffset() < durableCommittedEnd())
