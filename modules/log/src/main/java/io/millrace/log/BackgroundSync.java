@@ -4,6 +4,7 @@ import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.index.DerivedState;
 import io.millrace.log.producer.ProducerSnapshots;
+import io.millrace.log.recovery.FirstBatch;
 import io.millrace.logdir.BatchedSyncs;
 import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.LogFileNames;
@@ -177,10 +178,14 @@ final class BackgroundSync {
 
     /// After a failure that passes, the log is still idle and unflushed, so it repeats its request.
     private synchronized void onBatchSynced(long end, int cancellationsAtRequest, @Nullable IOException failed) {
-        if (failed instanceof TransientDiskException passing)
-            partitionDir.diskSpace().onTransientFailure(passing);
-        else if (failed != null) fail(failed);
-        else if (cancellationsAtRequest == cancellations) advanceRecoveryPoint(end);
+        try {
+            if (failed != null) throw failed;
+            if (cancellationsAtRequest == cancellations) advanceRecoveryPoint(end);
+        } catch (TransientDiskException e) {
+            partitionDir.diskSpace().onTransientFailure(e);
+        } catch (IOException e) {
+            fail(e);
+        }
         isBatched.set(false);
     }
 
@@ -320,7 +325,8 @@ final class BackgroundSync {
         }
     }
 
-    private void advanceRecoveryPoint(long newRecoveryPoint) {
+    private void advanceRecoveryPoint(long newRecoveryPoint) throws IOException {
+        if (recoveryPoint == 0 && newRecoveryPoint > 0 && failure() == null) FirstBatch.save(partitionDir);
         synchronized (requestLock) {
             if (newRecoveryPoint <= recoveryPoint || failure() != null) return;
             recoveryPoint = newRecoveryPoint;

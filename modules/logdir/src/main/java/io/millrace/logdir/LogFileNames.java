@@ -33,7 +33,7 @@ public final class LogFileNames {
     public static final String DELETE_HORIZON_CHECKPOINT = "delete-horizon-checkpoint";
     public static final String PARTITION_METADATA = "partition.metadata";
     public static final String SEGMENT_CHECKPOINT = "segment-checkpoint";
-    /// How the name of an empty file begins. It ends with the topic id.
+    /// How the name of a file begins that ends with the topic id. Its content is the `FirstBatch` of the log.
     public static final String TOPIC_ID_PREFIX = "topic-id.";
     /// An empty file in a partition directory that was moved here from another log directory.
     public static final String MOVE_FINISHED = "move-finished";

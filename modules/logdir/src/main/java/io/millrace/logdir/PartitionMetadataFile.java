@@ -76,7 +76,7 @@ public final class PartitionMetadataFile {
         return VERSION + "\n" + TOPIC_ID + topicId;
     }
 
-    /// Repeats the topic id in the name of an empty file, which has no content that could be damaged. The file
+    /// Repeats the topic id in the name of a file, where damage to contents cannot reach it. The file
     /// `partition.metadata` must be on the disk already.
     public static void backUp(Disk disk, Path dir, Uuid topicId) throws IOException {
         var backup = backup(dir, topicId);

@@ -79,9 +79,10 @@ public final class LogRecovery {
     public static RecoveredLog run(
             PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect, List<String> listed)
             throws IOException {
-        var small = SmallLogs.open(partitionDir, config, listed);
+        var files = FirstBatch.setAsideIfForeign(partitionDir, listed);
+        var small = SmallLogs.open(partitionDir, config, files);
         if (small != null) return small;
-        var files = StaleFiles.remove(partitionDir, config, listed);
+        files = StaleFiles.remove(partitionDir, config, files);
         while (true) {
             var recovery = new LogRecovery(partitionDir, config, isPageCacheSuspect, files);
             try {
