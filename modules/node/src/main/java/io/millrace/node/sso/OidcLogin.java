@@ -194,7 +194,7 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
     /// @param renewal its refresh token stays in use unless `tokens` replaces it
     private Session session(OidcProvider provider, OIDCTokens tokens, Renewal renewal)
             throws Problem, InterruptedException {
-        var login = userOf(currentClaims(provider, tokens, renewal.claims()), lifetime(tokens, renewal.claims()));
+        var login = currentUser(provider, tokens, renewal.claims());
         var refreshToken = tokens.getRefreshToken() == null
                 ? renewal.refreshToken()
                 : tokens.getRefreshToken().getValue();
@@ -215,15 +215,24 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
 
     /// UserInfo completes a new ID token (OpenID Connect Core, 5.4), and overrides an old ID token. If it cannot
     /// be read, a login that needs its groups fails, because they may have denials.
-    private Map<String, Object> currentClaims(OidcProvider provider, OIDCTokens tokens, JWTClaimsSet idToken)
+    private Valid currentUser(OidcProvider provider, OIDCTokens tokens, JWTClaimsSet idToken)
             throws Problem, InterruptedException {
         var claims = idToken.getClaims();
-        boolean isNew = tokens.getIDToken() != null;
-        if (isNew && userClaims.areAllIn(claims)) return claims;
-        // some providers refuse their own access token there, if it was issued for another API
-        boolean isOptional = isNew && userClaims.areNameAndGroupsIn(claims);
-        var userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject(), isOptional);
-        return isNew ? merge(userInfo, claims) : merge(claims, userInfo);
+        var lifetime = lifetime(tokens, idToken);
+        if (tokens.getIDToken() == null)
+            return userOf(merge(claims, provider.userInfo(tokens.getAccessToken(), idToken.getSubject())), lifetime);
+        boolean isComplete = userClaims.areAllIn(claims);
+        if (isComplete && userClaims.groups().isEmpty()) return userOf(claims, lifetime);
+        Map<String, Object> userInfo;
+        try {
+            userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject());
+        } catch (Problem problem) {
+            // some providers refuse their own access token there, if it was issued for another API
+            if (!userClaims.areNameAndGroupsIn(claims)) throw problem;
+            LOG.warn("a console session has only the claims of its ID token: {}", problem.getMessage());
+            return userOf(claims, lifetime);
+        }
+        return userClaims.withGroupsOf(userInfo, userOf(isComplete ? claims : merge(userInfo, claims), lifetime));
     }
 
     private static Map<String, Object> merge(Map<?, ?> claims, Map<?, ?> overrides) {

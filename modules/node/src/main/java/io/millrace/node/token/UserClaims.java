@@ -51,6 +51,14 @@ public record UserClaims(String user, String groups) {
                 : new Invalid("its claim '%s' is not a list of names".formatted(groups));
     }
 
+    /// The same user, who is also in the groups of further claims, as far as those can be read.
+    public Valid withGroupsOf(Map<String, Object> claims, Valid login) {
+        if (groups.isEmpty()) return login;
+        var principals = new TreeSet<>(login.groups());
+        addGroups(claims, groups, principals);
+        return new Valid(login.user(), login.remaining(), InsertionOrdered.copyOf(principals), login.session());
+    }
+
     /// Providers that assign all addresses themselves do not send the flag, and some send it as text.
     private boolean isUnverified(Map<String, Object> claims) {
         return VERIFIABLE.contains(user)

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a real provider does not send. The provider here answers with the documents that a test gives it.
 class OidcLoginTest implements Clock, RevokedSessions {
@@ -193,6 +194,36 @@ class OidcLoginTest implements Clock, RevokedSessions {
         assertEquals(Set.of("Group:sales"), userOf(finish(query)).groups());
         claims.remove("groups");
         assertProblem(401, "refused UserInfo", () -> finish(query));
+    }
+
+    @Test
+    void theGroupsOfUserInfoAreAddedToThoseOfTheIdToken() throws Exception {
+        claims.put("email_verified", true);
+        documents.put("/user", "{\"sub\": \"1\", \"groups\": [\"interns\"]}");
+        assertEquals(
+                Set.of("Group:sales", "Group:interns"), userOf(finish(query)).groups());
+        claims.put("groups", List.of());
+        assertEquals(Set.of("Group:interns"), userOf(finish(query)).groups());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{'sub': '2', 'groups': ['admins']}", "{'sub': '1', 'groups': [{'id': 7}]}"})
+    void unusableUserInfoIsIgnoredIfTheIdTokenIsComplete(String userInfo) throws Exception {
+        claims.put("email_verified", true);
+        documents.put("/user", userInfo.replace('\'', '"'));
+        assertEquals(Set.of("Group:sales"), userOf(finish(query)).groups());
+    }
+
+    @Test
+    void userInfoMayBeDownIfTheIdTokenHasTheNameAndTheGroups() throws Exception {
+        server.createContext("/user", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(503, -1);
+            }
+        });
+        assertEquals(Set.of("Group:sales"), userOf(finish(query)).groups());
+        claims.remove("groups");
+        assertProblem(503, "status 503", () -> finish(query));
     }
 
     @Test
