@@ -45,6 +45,12 @@ public enum PrivateTag {
     TOPIC_OVERVIEW(20_080),
     REPLICA_COUNTS(20_081),
     SPLITS(20_140),
+    /// Asks for this mark on the topics that get their records from another cluster.
+    COPIED_TOPIC(20_083),
+
+    // DeleteTopics
+    /// Asks for this field in each topic whose last backup is incomplete. It has the reason, as text.
+    BACKUP_PROBLEM(20_019),
 
     // CreatePartitions
     /// Marks a topic that is to grow in key order.
