@@ -281,6 +281,24 @@ class LinkScenario {
     }
 
     @Test
+    void theRecordsOfAMirrorCannotBeDeletedUntilItsPromotion() throws Exception {
+        link("kept");
+        var command = "topic delete-records kept --before latest ";
+        for (var option : List.of("--dry-run", "--yes"))
+            assertShows(west.type(command + option).exits(1).err(), "kept is read-only");
+        for (var query : List.of("?dry_run=true", ""))
+            westApi.expect(409, "DELETE", "topics/kept/messages" + query, "");
+        assertEquals(List.of("a", "b"), west.values("kept"));
+
+        westApi.expect(202, "POST", "links/kept/promote", "");
+        west.awaitOutput("link status kept", "state     promoted");
+        west.run(command + "--dry-run");
+        westApi.expect(200, "DELETE", "topics/kept/messages", "");
+        assertEquals(List.of(), west.values("kept"));
+        westApi.expect(200, "DELETE", "links/kept", "");
+    }
+
+    @Test
     void theRestApiRunsALinkFromItsCreationToItsDeletion() {
         createTopic("rest");
         var body = json("{'name': 'rest', 'from': '" + east.bootstrap()

@@ -162,6 +162,8 @@ final class MetadataResponseBuilder {
             partitions.add(partition(i, topic.partitions().get(i)));
         }
         var response = withPartitions(topic, partitions);
+        if (PrivateTag.COPIED_TOPIC.isIn(request) && context.image().isCopy(topic.id()))
+            PrivateTag.COPIED_TOPIC.add(response);
         return PrivateTag.SPLITS.isIn(request) ? splitsOf(topic).addTo(response) : response;
     }
 

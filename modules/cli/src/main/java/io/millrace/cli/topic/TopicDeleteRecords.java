@@ -86,7 +86,10 @@ final class TopicDeleteRecords extends AdminCommand {
         try {
             plan.runChecked(kafka());
         } catch (ClientException e) {
-            if (e.is(Errors.POLICY_VIOLATION)) throw compactOnlyError(e);
+            if (e.is(Errors.POLICY_VIOLATION)) {
+                DeleteRecords.requireOwnRecords(kafka(), name);
+                throw compactOnlyError(e);
+            }
             if (!e.is(Errors.INVALID_TOPIC_EXCEPTION)) throw e;
             throw TopicViews.refusal(
                     admin(), name, "delete them there with: millrace topic delete-records %s --before " + before, e);

@@ -50,11 +50,20 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
         if (view.isPresent())
             throw conflict(
                     topic + " is a view: its records are in " + view.get().source(), "delete them there");
+        requireOwnRecords(kafka, topic);
         if (Setting.valueIn(settings, TopicSettings.CLEANUP_POLICY).equals("compact"))
             throw conflict(
                     "the records of %s cannot be deleted: its cleanup.policy is compact, without delete"
                             .formatted(topic),
                     "write a record without a value for each key, or add delete to the policy, which turns retention on");
+    }
+
+    /// Refuses a mirror, and a topic that is read from the object store of another cluster.
+    public static void requireOwnRecords(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        if (TopicMetadata.isCopy(kafka, topic))
+            throw conflict(
+                    topic + " is read-only: its records come from another cluster",
+                    "delete them in the cluster where they are written");
     }
 
     private static ClientException conflict(String detail, String advice) {

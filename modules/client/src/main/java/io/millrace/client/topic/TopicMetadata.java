@@ -58,6 +58,12 @@ public final class TopicMetadata {
         return among(kafka, names, PrivateTag.SPLITS.add(new MetadataRequestData()));
     }
 
+    /// Whether a topic gets its records from another cluster. False if the node is too old to tell.
+    static boolean isCopy(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        return among(kafka, List.of(topic), PrivateTag.COPIED_TOPIC.add(new MetadataRequestData())).stream()
+                .anyMatch(PrivateTag.COPIED_TOPIC::isIn);
+    }
+
     private static List<MetadataResponseTopic> among(
             RequestSender kafka, List<String> names, MetadataRequestData request)
             throws IOException, InterruptedException {

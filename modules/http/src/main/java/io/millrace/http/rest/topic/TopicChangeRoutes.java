@@ -59,12 +59,6 @@ public final class TopicChangeRoutes {
         var topic = TopicMetadata.require(kafka, request.parameter("topic"));
         var name = topic.name();
         DeleteRecords.requireDeletable(kafka, name);
-        if (kafka.image().links().isReadOnly(topic.topicId()))
-            throw Problem.of(
-                    409,
-                    "conflict",
-                    "a link keeps %s read-only".formatted(name),
-                    "delete the messages in the cluster where they are written");
         var plan = Plan.of(DeleteRecords.all(kafka, topic));
         // last, so that a topic that refuses the deletion keeps its delayed records
         if (request.flag("delayed", false)) plan = plan.then(Plan.of(new PurgeDelayedRecords(name, topic.topicId())));
