@@ -2,6 +2,7 @@ package io.millrace.acceptance;
 
 import static io.millrace.acceptance.TestTopics.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,6 +120,19 @@ class BackupCommandsScenario {
 
     private static void assertHas(String expected, String text) {
         assertTrue(text.contains(expected), text);
+    }
+
+    @Test
+    void aDeletionWarnsIfItsBackupHasFailed() throws Exception {
+        var operator = new LinkOperator(startCluster(1).bootstrap());
+        operator.run("topic create saved --partitions 1");
+        operator.run("storage flush");
+        assertFalse(operator.type("topic delete saved --yes").exits(0).err().contains("warning"));
+
+        TempDirectories.delete(folder.resolve("topics"));
+        var deletion = operator.type("topic delete orders --yes").exits(0);
+        assertEquals("deleted orders", deletion.out().strip());
+        LinkOperator.assertShows(deletion.err(), "warning: a restore of orders may be incomplete: ");
     }
 
     @Test

@@ -7,12 +7,15 @@ import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import io.millrace.tiering.report.SafeDeletions;
+import io.millrace.wire.PrivateTag;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,7 +78,23 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
                         results(allowed, Errors.NOT_CONTROLLER))
                 .map(topics -> response(
                         context,
-                        Stream.concat(overQuota.stream(), topics.stream()).toList()));
+                        Stream.concat(overQuota.stream(), topics.stream()).toList()))
+                .map(response ->
+                        PrivateTag.BACKUP_PROBLEM.isIn(request) ? withBackupProblems(context, response) : response);
+    }
+
+    /// A problem may name the store and other topics, so it is shown only to users who may describe the cluster.
+    private static DeleteTopicsResponseData withBackupProblems(
+            RequestContext context, DeleteTopicsResponseData response) {
+        for (var result : response.responses()) {
+            if (result.errorCode() != Errors.NONE.code()) continue;
+            SafeDeletions.backupProblem(context.image(), result.topicId())
+                    .map(problem ->
+                            context.access().allowsInCluster(Operation.DESCRIBE) ? problem : "the node's log says why")
+                    .ifPresent(
+                            problem -> PrivateTag.BACKUP_PROBLEM.add(problem.getBytes(StandardCharsets.UTF_8), result));
+        }
+        return response;
     }
 
     /// While a topic was being saved, another request may have deleted it. A new topic of its name stays.

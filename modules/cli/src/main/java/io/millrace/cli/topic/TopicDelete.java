@@ -59,7 +59,7 @@ final class TopicDelete extends AdminCommand {
         var question = question(topics, deletion.views().keySet());
         if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
         confirmation.require(context(), question, idsOf(existing), () -> idsOf(existing));
-        deletion.plan().runChecked(kafka());
+        deletion.step().run(kafka(), warning -> note("warning: " + warning));
         if (json) {
             print(deletion.toJson());
         } else {

@@ -8,9 +8,11 @@ import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,12 +40,23 @@ public record DeleteTopics(List<String> topics) implements Step {
 
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
+        run(kafka, _ -> {});
+    }
+
+    /// The same, with a warning for each topic that was deleted although its backup is incomplete.
+    public void run(RequestSender kafka, Consumer<String> warnings) throws IOException, InterruptedException {
         var left = new LinkedHashSet<>(topics);
         // a quota may allow only a part of the request
         while (!left.isEmpty()) {
             var request = new DeleteTopicsRequestData().setTimeoutMs(kafka.timeoutMs());
             for (var topic : left) request.topics().add(new DeleteTopicState().setName(topic));
-            var results = kafka.send(Call.of(request)).responses();
+            var results =
+                    kafka.send(Call.of(PrivateTag.BACKUP_PROBLEM.add(request))).responses();
+            for (var result : results)
+                PrivateTag.BACKUP_PROBLEM
+                        .findText(result)
+                        .map(problem -> "a restore of %s may be incomplete: %s".formatted(result.name(), problem))
+                        .ifPresent(warnings);
             boolean hasProgress = left.removeIf(topic -> results.find(topic).errorCode() == Errors.NONE.code());
             for (var result : results)
                 if (!hasProgress || result.errorCode() != Errors.THROTTLING_QUOTA_EXCEEDED.code())

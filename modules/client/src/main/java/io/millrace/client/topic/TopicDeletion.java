@@ -24,7 +24,12 @@ public record TopicDeletion(List<String> topics, SortedMap<String, ViewDefinitio
         var warnings = views.keySet().stream()
                 .map("view %s is deleted with its source"::formatted)
                 .toList();
-        return new Plan(List.of(new DeleteTopics(topics)), warnings);
+        return new Plan(List.of(step()), warnings);
+    }
+
+    /// The only step of the plan.
+    public DeleteTopics step() {
+        return new DeleteTopics(topics);
     }
 
     public Map<String, List<String>> toJson() {

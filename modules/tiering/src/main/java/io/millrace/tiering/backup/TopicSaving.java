@@ -34,6 +34,9 @@ public final class TopicSaving {
     /// Most consumers commit every five seconds.
     public static final Duration COMMIT_WAIT = Duration.ofSeconds(6);
 
+    /// The problem of a deletion for which no backup was wanted.
+    public static final String NO_HISTORY = "object.store.backup.retention.ms was not set";
+
     private static final Logger LOG = LoggerFactory.getLogger(TopicSaving.class);
     private static final Duration PROBE_TIME = Duration.ofSeconds(3);
     private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(3);
@@ -57,8 +60,7 @@ public final class TopicSaving {
     public <T> Task<T> beforeDeletion(List<Uuid> topics, Duration commitWait, Supplier<Promise<T>> deletion) {
         Function<SavedTopics, Task<T>> delete = saved -> record(Deletion.Kind.TOPIC, topics, saved)
                 .then(_ -> deletion.get().asTask());
-        if (access.config().history().isZero())
-            return delete.apply(SavedTopics.nothing("object.store.backup.retention.ms was not set"));
+        if (access.config().history().isZero()) return delete.apply(SavedTopics.nothing(NO_HISTORY));
         return whileSaved(topics, commitWait, (saved, _) -> delete.apply(saved));
     }
 

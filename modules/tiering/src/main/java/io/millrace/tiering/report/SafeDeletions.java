@@ -5,6 +5,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import io.millrace.model.delay.DelayedAnswer;
@@ -14,6 +15,7 @@ import io.millrace.tiering.backup.TopicSaving;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -61,6 +63,13 @@ public final class SafeDeletions {
                 .filter(topic -> covers(caller.image(), topic))
                 .map(topic -> run(caller, (own, work) -> own.beforePurge(topic.id(), work), purge, failure))
                 .orElseGet(purge);
+    }
+
+    /// Why the backup before the deletion of a topic is incomplete; empty if it is complete, or none was wanted.
+    public static Optional<String> backupProblem(ClusterImage image, Uuid topic) {
+        return UndoImage.lastDeletion(image, topic)
+                .map(deletion -> deletion.saved().problem())
+                .filter(problem -> !problem.isEmpty() && !problem.equals(TopicSaving.NO_HISTORY));
     }
 
     private <T> Promise<T> run(
