@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -252,6 +253,32 @@ class AdministrationScenario {
         reader.expect(403, "DELETE", "consumer-groups/news", "");
         reader.expect(403, "DELETE", "consumer-groups/news/offsets?topic=other", "");
         reader.expect(200, "DELETE", "consumer-groups/news/membership?member_id=a", "");
+    }
+
+    @Test
+    void theDeletionOfAUserMentionsTheAclsThatStay() {
+        broker.createUser("leaver");
+        broker.run("acl allow leaver tenant leaver.");
+        var operator = new LinkOperator(broker.process.bootstrap());
+        assertFalse(operator.type("user delete leaver --dry-run").exits(0).err().contains("ACL"));
+        broker.run("acl allow leaver write topic pay");
+        var err = operator.type("user delete leaver --yes").exits(0).err();
+        LinkOperator.assertShows(err, "1 ACL of leaver will stay", "acl list --user leaver");
+    }
+
+    @Test
+    void aRefusedCommandNamesTheMissingPermission() throws IOException {
+        broker.createUser("novice");
+        var settings = broker.commandConfig("novice", broker.process.setup().home());
+        var rights = Map.of(
+                "topic describe pay", "describe topic pay",
+                "topic count pay", "read topic pay",
+                "group describe payers", "describe group payers",
+                "cluster quorum", "describe cluster");
+        rights.forEach((command, right) -> {
+            var refused = CliRun.of((command + " --command-config " + settings).split(" "));
+            LinkOperator.assertShows(refused.exits(1).err(), "millrace acl allow novice " + right);
+        });
     }
 
     @Test

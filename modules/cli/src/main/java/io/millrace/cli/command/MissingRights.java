@@ -3,6 +3,8 @@ package io.millrace.cli.command;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -19,6 +21,10 @@ public record MissingRights(Operation operation, String topic) {
     /// For commands that only look at topics, which the error names.
     static final MissingRights DESCRIBE = new MissingRights(Operation.DESCRIBE, "TOPIC");
 
+    // The module `client` names what was refused only at the start of its message: see Failure.Refused.of.
+    private static final Pattern TOPIC_SUBJECT = Pattern.compile("(?:group .+ in )?topic (\\S+): Topic authorization");
+    private static final Pattern GROUP_SUBJECT = Pattern.compile("group (.+?)(?: in topic \\S+)?: Group authorization");
+
     /// The command for the administrator; null if the message has it, or the right is not known.
     ///
     /// @param user the name of the user, without a type
@@ -30,9 +36,15 @@ public record MissingRights(Operation operation, String topic) {
                 right(
                         user,
                         ResourceType.TOPIC,
-                        e.unauthorizedTopics().stream().findFirst().orElse(topic));
+                        e.unauthorizedTopics().stream()
+                                .findFirst()
+                                .or(() -> nameIn(e, TOPIC_SUBJECT))
+                                .orElse(topic));
             case GroupAuthorizationException e ->
-                right(user, ResourceType.GROUP, e.groupId() == null ? "GROUP" : e.groupId());
+                right(
+                        user,
+                        ResourceType.GROUP,
+                        e.groupId() == null ? nameIn(e, GROUP_SUBJECT).orElse("GROUP") : e.groupId());
             // a producer first asks for its id, which needs the right to write to any topic
             case ClusterAuthorizationException _
             when operation == Operation.WRITE -> right(user, ResourceType.TOPIC, topic);
@@ -42,6 +54,11 @@ public record MissingRights(Operation operation, String topic) {
         if (right == null || right.command().isEmpty()) return null;
         var sources = right.isForCopies() ? "the user must be allowed to read the sources of its records, too; " : "";
         return sources + "an administrator grants the permission with: " + right.command();
+    }
+
+    private static Optional<String> nameIn(AuthorizationException refusal, Pattern subject) {
+        var matcher = subject.matcher(ErrorExplanation.messageOf(refusal));
+        return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
     private MissingRight right(String user, ResourceType type, String name) {

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,12 @@ public final class TopicQueries {
     /// Describes those of the topics that exist, ordered by name.
     public static List<TopicDescription> describeExisting(Admin admin, Collection<String> names) throws Exception {
         var found = new ArrayList<TopicDescription>();
-        for (var response : admin.describeTopics(names).topicNameValues().values()) {
+        for (var response : admin.describeTopics(names).topicNameValues().entrySet()) {
             try {
-                found.add(AdminCommand.await(response));
+                found.add(AdminCommand.await(response.getValue()));
+            } catch (TopicAuthorizationException _) {
+                // the Admin client does not name the topic
+                throw new TopicAuthorizationException(Set.of(response.getKey()));
             } catch (UnknownTopicOrPartitionException _) {
                 // Does not exist: left out of the result.
             }

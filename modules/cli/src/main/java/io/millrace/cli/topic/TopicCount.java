@@ -4,10 +4,12 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.read.MessageCounter;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
+import io.millrace.model.access.Operation;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -24,6 +26,11 @@ final class TopicCount extends AdminCommand {
 
     @Parameters(paramLabel = "NAME", description = "Name of the topic.")
     private String name = "";
+
+    @Override
+    protected MissingRights missingRights() {
+        return new MissingRights(Operation.READ, name);
+    }
 
     @Override
     public int execute() throws Exception {

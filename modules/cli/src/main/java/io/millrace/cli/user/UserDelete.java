@@ -2,12 +2,20 @@ package io.millrace.cli.user;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.LastAdministratorOption;
+import io.millrace.client.plan.Plan;
 import io.millrace.client.security.Acls;
+import io.millrace.client.security.TenantRights;
 import io.millrace.client.security.Users;
 import io.millrace.json.Json;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.MissingRight;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -38,11 +46,25 @@ final class UserDelete extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var plan = Users.read(kafka()).delete(name, Acls.readIfEnabled(kafka()), lastAdministrator.isConfirmed());
+        var acls = Acls.readIfEnabled(kafka());
+        var plan = Users.read(kafka())
+                .delete(name, acls, lastAdministrator.isConfirmed())
+                .then(new Plan(List.of(), warnings(acls)));
         var question = "Delete user %s? Its clients cannot log in any more.".formatted(name);
         if (!dryRun.run(this, plan, confirmation, question)) return ExitCode.OK;
         if (json) print(Json.object("deleted", name));
         else out().println("deleted " + name);
         return ExitCode.OK;
+    }
+
+    /// @param acls of the cluster
+    private List<String> warnings(List<Acl> acls) {
+        var remaining = new ArrayList<>(acls);
+        remaining.removeIf(acl -> !acl.principal().equals("User:" + name));
+        for (var prefix : TenantRights.prefixes(remaining).getOrDefault(name, Collections.emptySortedSet()))
+            remaining.removeAll(TenantRights.acls(name, prefix));
+        if (remaining.isEmpty()) return List.of();
+        return List.of("%s of %s will stay, and apply to a new user of that name; see: millrace acl list --user %s"
+                .formatted(CountFormat.format(remaining.size(), "ACL"), name, MissingRight.quote(name)));
     }
 }

@@ -3,11 +3,15 @@ package io.millrace.cli.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.millrace.client.Failure;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import java.util.Optional;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class MissingRightsTest {
@@ -20,6 +24,22 @@ class MissingRightsTest {
                 "an administrator grants the permission with: millrace acl allow billing write topic greetings",
                 new MissingRights(Operation.WRITE, "greetings").hint(refusal, "billing"));
         assertNull(new MissingRights(Operation.READ, "greetings").hint(refusal, "billing"));
+    }
+
+    @Test
+    void theHintNamesWhatWasRefused() {
+        assertHintEndsWith("ann describe topic orders", Errors.TOPIC_AUTHORIZATION_FAILED, "topic orders");
+        assertHintEndsWith("ann describe group 'a: b'", Errors.GROUP_AUTHORIZATION_FAILED, "group a: b");
+        assertHintEndsWith("ann describe group mail", Errors.GROUP_AUTHORIZATION_FAILED, "group mail in topic jobs");
+        assertHintEndsWith("ann describe topic jobs", Errors.TOPIC_AUTHORIZATION_FAILED, "group mail in topic jobs");
+    }
+
+    private static void assertHintEndsWith(String right, Errors code, String subject) {
+        var refusal = code.exception(
+                Failure.Refused.of(code, Optional.empty(), subject).detail());
+        assertEquals(
+                "an administrator grants the permission with: millrace acl allow " + right,
+                MissingRights.DESCRIBE.hint((AuthorizationException) refusal, "ann"));
     }
 
     @Test

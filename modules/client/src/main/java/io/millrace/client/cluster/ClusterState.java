@@ -7,6 +7,9 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.access.MissingRight;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
 
 /// The nodes, topics and controller of the cluster, as far as the client may see them.
 ///
@@ -90,9 +94,27 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
     /// The same after waiting for a controller. Empty without a controller, or if the cluster refuses the request.
     public static Optional<PartitionData> awaitQuorum(RequestSender kafka, Duration timeout)
             throws InterruptedException {
+        try {
+            return awaitQuorumIfAllowed(kafka, timeout);
+        } catch (ClientException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// The same for a caller that takes an empty result for an outage.
+    ///
+    /// @throws ClientException if the user may not describe the cluster
+    public static Optional<PartitionData> awaitQuorumIfAllowed(RequestSender kafka, Duration timeout)
+            throws ClientException, InterruptedException {
         var perNode = timeout.compareTo(QUORUM_TIMEOUT) < 0 ? timeout : QUORUM_TIMEOUT;
         try {
             return Optional.of(Retries.within(timeout, () -> describeQuorum(kafka, perNode)));
+        } catch (ClientException e) {
+            if (!e.isMissingRight()) return Optional.empty();
+            var right =
+                    new MissingRight(kafka.user(), Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+            throw ClientException.refused(
+                    Errors.CLUSTER_AUTHORIZATION_FAILED, Optional.of(right.message()), "the metadata quorum");
         } catch (IOException | UnsupportedVersionException _) {
             return Optional.empty();
         }
