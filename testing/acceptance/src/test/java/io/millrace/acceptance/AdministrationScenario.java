@@ -279,6 +279,10 @@ class AdministrationScenario {
             var refused = CliRun.of((command + " --command-config " + settings).split(" "));
             LinkOperator.assertShows(refused.exits(1).err(), "millrace acl allow novice " + right);
         });
+        var described = CliRun.of(("cluster describe --command-config " + settings).split(" "))
+                .exits(0);
+        LinkOperator.assertShows(described.out(), "controller  unknown");
+        assertFalse(described.err().contains("there is no controller"), described.err());
     }
 
     @Test

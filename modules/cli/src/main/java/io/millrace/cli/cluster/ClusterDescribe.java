@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.Call;
+import io.millrace.client.ClientException;
 import io.millrace.client.cluster.ClusterProblem;
 import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.NodeStatus;
@@ -13,9 +14,9 @@ import io.millrace.client.config.ClusterFeatures.ClusterLevels;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /// `millrace cluster describe`: shows the nodes, the partition health and the feature levels of the cluster.
@@ -37,9 +38,16 @@ final class ClusterDescribe extends AdminCommand {
     public int execute() throws Exception {
         var id = kafka().send(Call.of(new DescribeClusterRequestData())).clusterId();
         var registered = NodeStatus.all(kafka());
-        var quorum = ClusterState.awaitQuorum(kafka(), ClusterQuorum.SHORT_TIMEOUT)
-                .map(ClusterState.Quorum::of)
-                .orElse(ClusterState.Quorum.WITHOUT_LEADER);
+        var quorum = ClusterState.Quorum.WITHOUT_LEADER;
+        boolean isQuorumKnown = true;
+        try {
+            quorum = ClusterState.awaitQuorumIfAllowed(kafka(), ClusterQuorum.SHORT_TIMEOUT)
+                    .map(ClusterState.Quorum::of)
+                    .orElse(quorum);
+        } catch (ClientException refusal) {
+            isQuorumKnown = false;
+            note("controller and voters are unknown: " + refusal.getMessage());
+        }
         var controller = quorum.leader().orElse(null);
         var voters = quorum.voters();
         var features = ClusterFeatures.describe(kafka());
@@ -58,14 +66,14 @@ final class ClusterDescribe extends AdminCommand {
                     "underReplicated", health.underReplicated(),
                     "features", features.levels()));
         } else {
-            printText(id, controller, voters, topics, health);
+            printText(id, Objects.toString(controller, isQuorumKnown ? "none" : "unknown"), voters, topics, health);
             features.levels().forEach((name, level) -> out().println("feature     " + name + " " + level));
             out().println("");
             print(nodes.toTable());
             out().flush();
             for (var problem : ClusterProblem.causesFirst(registered, topics))
                 noteWithCommand(problem.detail() + "\n  " + problem.next());
-            if (controller == null && registered.stream().noneMatch(NodeStatus::isCutOff))
+            if (isQuorumKnown && controller == null && registered.stream().noneMatch(NodeStatus::isCutOff))
                 noteWithCommand("there is no controller: " + ClusterQuorum.HINT);
             if (features.clusterLevels().filter(ClusterLevels::canRise).isPresent())
                 noteWithCommand("the upgrade to this release is not finished; see: millrace cluster upgrade --dry-run");
@@ -75,12 +83,12 @@ final class ClusterDescribe extends AdminCommand {
 
     private void printText(
             String id,
-            @Nullable Integer controller,
+            String controller,
             List<Integer> voters,
             List<MetadataResponseTopic> topics,
             PartitionHealth health) {
         out().println("cluster     " + id);
-        out().println("controller  " + (controller == null ? "none" : controller));
+        out().println("controller  " + controller);
         out().println("voters      " + TopicQueries.formatIds(voters));
         out().println("topics      " + topics.size());
         out().println("partitions  %d (%d offline, %d under-replicated)"
