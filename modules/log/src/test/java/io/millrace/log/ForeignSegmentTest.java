@@ -84,7 +84,7 @@ class ForeignSegmentTest {
     }
 
     @Test
-    void aDamagedChecksumRemovesNothing() throws IOException {
+    void aDamagedChecksumRemovesNothingAndIsSavedAgain() throws IOException {
         append(1, "a=1");
         var records = table.records();
         rig.close();
@@ -96,6 +96,7 @@ class ForeignSegmentTest {
 
             assertOpensWith(records);
             rig.close();
+            assertArrayEquals(intact, rig.disk.bytes(topicIdFile));
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.log.IoTask;
 import io.millrace.log.Log;
 import io.millrace.log.directory.LogRegistry.Claim;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
+import io.millrace.log.recovery.FirstBatch;
 import io.millrace.log.recovery.LogRecovery;
 import io.millrace.log.recovery.SmallLogs;
 import io.millrace.logdir.GroupCommit;
@@ -328,6 +329,7 @@ final class LogOpener {
         var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect, files);
         try {
             groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
+            if (recovered.recoveryPoint() > 0) FirstBatch.saveIfMissing(partitionDir);
             return new Log(
                     partitionDir,
                     request.config(),

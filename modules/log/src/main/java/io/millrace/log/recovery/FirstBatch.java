@@ -43,6 +43,11 @@ public record FirstBatch(int epoch, int crc) {
         return dir.disk().list(dir.path());
     }
 
+    /// Called after a recovery. The file is empty if an earlier release has written the log, or may be damaged.
+    public static void saveIfMissing(PartitionDir dir) throws IOException {
+        if (readSaved(dir) == null) save(dir);
+    }
+
     /// Called before the recovery point leaves 0, which it does again after a truncation of the first batch.
     public static void save(PartitionDir dir) throws IOException {
         try (var file = dir.disk().openToAppend(path(dir))) {
