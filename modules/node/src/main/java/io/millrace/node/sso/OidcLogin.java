@@ -220,15 +220,17 @@ public final class OidcLogin implements SingleSignOn, AutoCloseable {
         var claims = idToken.getClaims();
         var lifetime = lifetime(tokens, idToken);
         if (tokens.getIDToken() == null)
-            return userOf(merge(claims, provider.userInfo(tokens.getAccessToken(), idToken.getSubject())), lifetime);
+            return userOf(
+                    merge(claims, provider.userInfo(tokens.getAccessToken(), idToken.getSubject(), false)), lifetime);
         boolean isComplete = userClaims.areAllIn(claims);
         if (isComplete && userClaims.groups().isEmpty()) return userOf(claims, lifetime);
+        // some providers refuse their own access token there, if it was issued for another API
+        boolean isOptional = userClaims.areNameAndGroupsIn(claims);
         Map<String, Object> userInfo;
         try {
-            userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject());
+            userInfo = provider.userInfo(tokens.getAccessToken(), idToken.getSubject(), isOptional);
         } catch (Problem problem) {
-            // some providers refuse their own access token there, if it was issued for another API
-            if (!userClaims.areNameAndGroupsIn(claims)) throw problem;
+            if (!isComplete) throw problem;
             LOG.warn("a console session has only the claims of its ID token: {}", problem.getMessage());
             return userOf(claims, lifetime);
         }

@@ -120,11 +120,14 @@ final class OidcProvider {
 
     /// The claims of the UserInfo endpoint; none if the provider has no such endpoint.
     ///
-    /// @param subject of the ID token
-    Map<String, Object> userInfo(AccessToken token, String subject) throws Problem, InterruptedException {
+    /// @param subject    of the ID token
+    /// @param isOptional whether a refusal counts as no claims
+    Map<String, Object> userInfo(AccessToken token, String subject, boolean isOptional)
+            throws Problem, InterruptedException {
         if (metadata.getUserInfoEndpointURI() == null) return Map.of();
         var response =
                 requests.send(new UserInfoRequest(secure(metadata.getUserInfoEndpointURI()), token).toHTTPRequest());
+        if (!response.indicatesSuccess() && isOptional) return Map.of();
         if (!response.indicatesSuccess())
             throw refusal("the identity provider has refused UserInfo with status " + response.getStatusCode());
         try {

@@ -104,10 +104,11 @@ public record UserClaims(String user, String groups) {
 
     /// Some providers send a single group without a list.
     private static boolean addNames(Object value, Set<String> principals) {
+        boolean areAllNames = true;
         for (var item : value instanceof List<?> list ? list : List.of(value)) {
-            if (!(item instanceof String group)) return false;
-            principals.add(Client.GROUP_PREFIX + group);
+            if (item instanceof String group) principals.add(Client.GROUP_PREFIX + group);
+            else areAllNames = false;
         }
-        return true;
+        return areAllNames;
     }
 }

@@ -204,6 +204,8 @@ class OidcLoginTest implements Clock, RevokedSessions {
                 Set.of("Group:sales", "Group:interns"), userOf(finish(query)).groups());
         claims.put("groups", List.of());
         assertEquals(Set.of("Group:interns"), userOf(finish(query)).groups());
+        documents.put("/user", "{\"sub\": \"1\", \"groups\": [7, \"interns\"]}");
+        assertEquals(Set.of("Group:interns"), userOf(finish(query)).groups());
     }
 
     @ParameterizedTest
@@ -215,12 +217,14 @@ class OidcLoginTest implements Clock, RevokedSessions {
     }
 
     @Test
-    void userInfoMayBeDownIfTheIdTokenHasTheNameAndTheGroups() throws Exception {
+    void userInfoMayBeDownOnlyIfTheIdTokenIsComplete() throws Exception {
         server.createContext("/user", exchange -> {
             try (exchange) {
                 exchange.sendResponseHeaders(503, -1);
             }
         });
+        assertProblem(503, "status 503", () -> finish(query));
+        claims.put("email_verified", true);
         assertEquals(Set.of("Group:sales"), userOf(finish(query)).groups());
         claims.remove("groups");
         assertProblem(503, "status 503", () -> finish(query));
