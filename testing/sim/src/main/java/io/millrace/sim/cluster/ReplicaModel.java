@@ -38,8 +38,8 @@ final class ReplicaModel {
     private int repairCount;
     private boolean hasMovedAway;
 
-    /// It has reported deleted records as missing. So it leaves the ISR, truncates its log there, and fetches again.
-    private boolean mayFetchAgain;
+    /// From where it has reported deleted records as missing, or -1. It leaves the ISR, and truncates its log there.
+    private long repairOffset = -1;
 
     private boolean isTableCheckDue;
     private int committedBatches;
@@ -227,7 +227,7 @@ final class ReplicaModel {
         boolean followsDeletedRecords = batch.baseOffset() > endOffset
                 && batch.baseOffset() <= lineage.deletedBefore()
                 && current.hasCorruptRecords();
-        mayFetchAgain |= followsDeletedRecords;
+        if (followsDeletedRecords && repairOffset < 0) repairOffset = Math.max(endOffset, localStart(current));
         long start = followsDeletedRecords ? batch.baseOffset() : localStart(current);
         if (batch.baseOffset() > Math.max(endOffset, start) && !lineage.mayHaveGaps())
             throw new InvariantViolation(
@@ -275,8 +275,9 @@ final class ReplicaModel {
     private void onLogOpened(Partition opened) {
         // a failed sync may drop what is only in the page cache; such a replica must not be electable (R9)
         boolean mayLackRecords = isDiskLost() || (isInPageCache && repairCount < host.repairCount());
-        mayLackRecords |= mayFetchAgain && opened.logEndOffset() <= lineage.deletedBefore();
-        mayFetchAgain = false;
+        mayLackRecords |= opened.logEndOffset() == repairOffset
+                && !opened.state().inSync().contains(node);
+        repairOffset = -1;
         // a replica that has missed a tombstone starts anew; it must not be electable either
         boolean mayStartAnew = hasMovedAway || durableCommittedEnd() < lineage.purgedEnd();
         if (!mayLackRecords && !mayStartAnew && opened.logEndOffset() < durableCommittedEnd())
