@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -38,7 +40,8 @@ class ForeignSegmentTest {
         rig.disk.replaceContent(segment, foreign);
 
         assertEquals(List.of(new OffsetRange(0, 1)), rig.open().quarantinedRanges());
-        assertArrayEquals(foreign, rig.disk.bytes(rig.file(0, LogFileNames.TRUNCATED_SUFFIX)));
+        int crc = new RecordBatch(ByteBuffer.wrap(foreign), 0).crc();
+        assertArrayEquals(foreign, rig.disk.bytes(rig.file(0, ".%08x.truncated".formatted(crc))));
     }
 
     @ParameterizedTest
@@ -65,6 +68,30 @@ class ForeignSegmentTest {
         var records = table.records();
         rig.close();
         rig.disk.replaceContent(topicIdFile, outOfDate);
+
+        assertOpensWith(records);
+    }
+
+    /// As docs/reference/storage.md describes it.
+    @Test
+    void anOperatorCanPutTheSegmentBack() throws IOException {
+        append(1, "a=old");
+        rig.close();
+        byte[] outOfDate = rig.disk.bytes(topicIdFile);
+        rig.open().truncateTo(0);
+        append(1, "a=new");
+        var records = table.records();
+        rig.close();
+        byte[] kept = rig.disk.bytes(segment);
+        rig.disk.replaceContent(topicIdFile, outOfDate);
+        assertEquals(List.of(new OffsetRange(0, 1)), rig.open().quarantinedRanges());
+        rig.close();
+
+        rig.disk.replaceContent(segment, kept);
+        rig.disk.delete(topicIdFile);
+        for (var name : rig.disk.list(table.dir()))
+            if (name.startsWith("quarantined-offset-checkpoint"))
+                rig.disk.delete(table.dir().resolve(name));
 
         assertOpensWith(records);
     }

@@ -1,5 +1,6 @@
 package io.millrace.log.recovery;
 
+import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.BadSectorException;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.segment.BatchCursor;
@@ -17,8 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Ties the segment at offset 0 to its log. That segment has the same name in every log, and usually the same
 /// leader epoch, so replication cannot tell if a copy has put the segment of another topic in its place.
 ///
-/// A partition has only one batch for an offset and a leader epoch. The file `topic-id.*` keeps the epoch and the
-/// checksum of the batch at offset 0. The methods block.
+/// The file `topic-id.*` keeps the leader epoch and the checksum of the batch at offset 0. The methods block.
 public record FirstBatch(int epoch, int crc) {
 
     /// The two numbers, and then their complements, which show damage.
@@ -27,7 +27,7 @@ public record FirstBatch(int epoch, int crc) {
     private static final String SEGMENT = LogFileNames.name(0, LogFileNames.LOG_SUFFIX);
     private static final Logger LOG = LoggerFactory.getLogger(FirstBatch.class);
 
-    /// Renames the first segment if it is certainly that of another log. Recovery then finds its records missing.
+    /// Renames the first segment if it begins with another batch. Recovery then finds its records missing.
     /// Takes and returns the names in the directory.
     static List<String> setAsideIfForeign(PartitionDir dir, List<String> files) throws IOException {
         if (!files.contains(SEGMENT) || dir.checkpoints().recoveryPoint(dir.name()) <= 0) return files;
@@ -36,8 +36,10 @@ public record FirstBatch(int epoch, int crc) {
         var found = readFromSegment(dir, saved);
         // an earlier release may have truncated the log, and continued it in another epoch
         if (found == null || found.epoch != saved.epoch || found.crc == saved.crc) return files;
-        var kept = LogFileNames.of(dir.path(), 0, LogFileNames.TRUNCATED_SUFFIX);
-        LOG.error("{} has the records of another topic or partition, and is set aside as {}", dir.file(SEGMENT), kept);
+        var kept = LogFileNames.of(dir.path(), 0, ".%08x%s".formatted(found.crc, LogFileNames.TRUNCATED_SUFFIX));
+        LOG.error("""
+                {} does not begin with the batch that this node has written, and is set aside as {}. \
+                See "Damaged files" in docs/reference/storage.md""", dir.file(SEGMENT), kept);
         dir.disk().rename(dir.file(SEGMENT), kept);
         dir.disk().syncDirectory(dir.path());
         return dir.disk().list(dir.path());
@@ -50,14 +52,16 @@ public record FirstBatch(int epoch, int crc) {
 
     /// Called before the recovery point leaves 0, which it does again after a truncation of the first batch.
     public static void save(PartitionDir dir) throws IOException {
-        try (var file = dir.disk().openToAppend(path(dir))) {
-            // a power failure may lose the new content, but must not bring back the old content
-            if (file.sizeBytes() > 0) {
+        // the new content may be lost, but the old content must not stay or come back
+        if (savedBytes(dir) > 0) {
+            try (var file = dir.disk().openToAppend(path(dir))) {
                 file.truncate(0);
                 file.sync();
             }
+        }
+        try {
             var batch = readFromSegment(dir, null);
-            if (batch != null) file.append(new ByteBuffer[] {batch.encode()}, 1);
+            if (batch != null) AtomicTextFile.overwrite(dir.disk(), path(dir), batch.encode());
         } catch (TransientDiskException e) {
             // retention frees space only in a log that can be flushed
             LOG.debug("the first batch of {} is not saved", dir.path(), e);
@@ -83,13 +87,12 @@ public record FirstBatch(int epoch, int crc) {
 
     /// Null if nothing is saved, or the file is damaged.
     private static @Nullable FirstBatch readSaved(PartitionDir dir) throws IOException {
-        try (var file = dir.disk().openToRead(path(dir))) {
-            if (file.sizeBytes() != FILE_BYTES) return null;
-            var bytes = ByteBuffer.allocate(FILE_BYTES);
-            file.readFully(bytes, 0);
+        if (savedBytes(dir) != FILE_BYTES) return null;
+        try {
+            var bytes = AtomicTextFile.readBytes(dir.disk(), path(dir));
             var saved = new FirstBatch(bytes.getInt(0), bytes.getInt(Integer.BYTES));
-            return saved.encode().equals(bytes.flip()) ? saved : null;
-        } catch (NoSuchFileException | BadSectorException _) {
+            return saved.encode().equals(bytes) ? saved : null;
+        } catch (BadSectorException _) {
             return null;
         }
     }
@@ -101,6 +104,10 @@ public record FirstBatch(int epoch, int crc) {
                 .putInt(~epoch)
                 .putInt(~crc)
                 .flip();
+    }
+
+    private static long savedBytes(PartitionDir dir) throws IOException {
+        return dir.disk().exists(path(dir)) ? dir.disk().sizeBytes(path(dir)) : 0;
     }
 
     private static Path path(PartitionDir dir) {
