@@ -108,6 +108,33 @@ class LostFilesTest {
         assertEquals(aborted, ReadCommittedResult.abortedIn(rig.log()));
     }
 
+    /// The epoch file is trimmed before the start offset is on the disk. After a crash, the first segment is read
+    /// because retention has taken it from the checkpoint, or because it has no time index.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void epochsBeforeALostStartOffsetAreRebuilt(boolean hasCheckpoint) throws IOException {
+        append(rig.open(), 1, 12);
+        var all = new OffsetRange(0, rig.log().endOffset());
+        var epochs = rig.log().epochs().within(all);
+        rig.close();
+        var files = files();
+        rig.open().advanceStartOffset(all.end() - 1);
+        while (rig.log().applyRetention() == 0) {
+            rig.work.runCommitsAndSyncs();
+            rig.work.runDelayed();
+        }
+        rig.close();
+        var checkpoint = rig.dir.resolve("orders-0/segment-checkpoint");
+        files.keySet().removeIf(file -> file.equals(checkpoint) || file.endsWith("leader-epoch-checkpoint"));
+        files.forEach(rig.disk::replaceContent);
+        if (!hasCheckpoint) {
+            rig.disk.delete(checkpoint);
+            rig.disk.delete(rig.file(0, ".timeindex"));
+        }
+
+        assertEquals(epochs, rig.open().epochs().within(all));
+    }
+
     @Test
     void aLogWithoutItsOnlySegmentCanBeFetchedAgain() throws IOException {
         rig.open().append(LogFixture.batch(1, 20, 1), 1);

@@ -63,13 +63,20 @@ final class EpochRecovery {
     void restore(Segment segment, long upTo, SegmentCheckpoint.@Nullable Entry checkpointed) throws IOException {
         long base = segment.baseOffset();
         if (checkpointed != null && stored.checksum(base, checkpointed.endOffset()) == checkpointed.epochChecksum())
-            adopt(base, upTo);
-        else BatchHeaderReplay.replay(List.of(segment), base, upTo, this::add);
+            adopt(segment, upTo);
+        else replay(segment, upTo);
     }
 
-    /// Takes the epochs from `first` on from the file, including an epoch that begins at `last`.
-    void adopt(long first, long last) {
-        epochs.addAll(EpochHistory.of(stored.within(new OffsetRange(first, last + 1))));
+    /// Takes the epochs of the next segment from the file, including an epoch that begins at `upTo`. If the file
+    /// was trimmed to a later offset, the last epoch so far would seem to go on, so the batches are read instead.
+    void adopt(Segment segment, long upTo) throws IOException {
+        long base = segment.baseOffset();
+        if (stored.firstOffset() > base && epochs.latest() >= 0) replay(segment, upTo);
+        else epochs.addAll(EpochHistory.of(stored.within(new OffsetRange(base, upTo + 1))));
+    }
+
+    private void replay(Segment segment, long upTo) throws IOException {
+        BatchHeaderReplay.replay(List.of(segment), segment.baseOffset(), upTo, this::add);
     }
 
     /// Adds the epoch of the next batch. It begins where the previous one ends, since compaction may have removed its

@@ -40,7 +40,7 @@ final class SegmentVerification {
         boolean isIntact = entry != null && entry.endOffset() == end && entry.describes(segment);
         long recordsEnd = isAdopted || isIntact ? end : reindex(segment);
         if (!isAdopted || transactions.mayExist()) transactions.loadAborted(segment, end, entry);
-        if (isAdopted) epochs.adopt(segment.baseOffset(), end);
+        if (isAdopted) epochs.adopt(segment, end);
         else epochs.restore(segment, end, entry);
         segment.files().close();
         return recordsEnd;
@@ -58,7 +58,7 @@ final class SegmentVerification {
                 && entry.timeChecksum() == times.readChecksum((int) entry.timeEntries());
         if (!isIntact) segment.reset();
         transactions.loadAborted(segment, recoveryPoint, entry);
-        if (entries.isEmpty() && segment.baseOffset() == recoveryPoint) epochs.adopt(recoveryPoint, recoveryPoint);
+        if (entries.isEmpty() && segment.baseOffset() == recoveryPoint) epochs.adopt(segment, recoveryPoint);
         else epochs.restore(segment, recoveryPoint, entry);
         return isIntact;
     }
