@@ -222,7 +222,7 @@ public final class Segments {
         return bytes;
     }
 
-    void closeFiles() {
+    public void closeFiles() {
         all.forEach(segment -> segment.files().close());
     }
 }

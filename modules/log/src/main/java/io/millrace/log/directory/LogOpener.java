@@ -338,6 +338,7 @@ final class LogOpener {
                     request.loop(),
                     log -> onLogClosed(log, log.name(), claim));
         } catch (IOException e) {
+            recovered.components().segments().closeFiles();
             recovered.components().producers().releaseBudget();
             throw e;
         }
