@@ -377,4 +377,30 @@ class LogDirectoryTest {
         logDirectory.openLog(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0, rig.config, Runnable::run, outcome::set);
         assertInstanceOf(LogOpenResult.Failed.class, outcome.get());
     }
+
+    /// A power failure may undo the rename. A directory without its topic id would block the next topic of its name.
+    @Test
+    void theFilesOfADeletedPartitionStayUntilItsRenameIsDurable() throws IOException {
+        var renamed = new ArrayList<Path>();
+        rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public void rename(Path from, Path to) throws IOException {
+                super.rename(from, to);
+                if (from.endsWith("orders-0")) renamed.add(to);
+            }
+
+            @Override
+            public void syncDirectory(Path directory) throws IOException {
+                if (!renamed.isEmpty()) throw new IOException("the disk has failed");
+                super.syncDirectory(directory);
+            }
+        };
+        rig.open();
+
+        rig.logDirectory().delete(rig.topicId, LogFixture.TOPIC, 0);
+        rig.work.runEverything();
+        rig.work.runDelayed();
+
+        assertTrue(rig.disk.exists(renamed.getFirst().resolve(LogFileNames.PARTITION_METADATA)));
+    }
 }

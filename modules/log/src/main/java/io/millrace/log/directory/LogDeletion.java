@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -146,8 +148,9 @@ final class LogDeletion {
             if (stored.isEmpty()) return;
             boolean areCheckpointsWritten =
                     removeCheckpoints(stored.stream().map(Deletion::name).toList());
-            for (var deletion : stored) rename(deletion, areCheckpointsWritten);
-            logDir.disk().syncDirectory(logDir.path());
+            var delaysMs = new LinkedHashMap<Path, Long>();
+            for (var deletion : stored) rename(deletion).ifPresent(path -> delaysMs.put(path, deletion.delayMs()));
+            deleteAfterSync(delaysMs, areCheckpointsWritten);
         } catch (TransientDiskException e) {
             LOG.debug("{} deleted partitions are removed later", deletions.size(), e);
             isPostponed = true;
@@ -200,7 +203,8 @@ final class LogDeletion {
         }
     }
 
-    private void rename(Deletion deletion, boolean areCheckpointsWritten) {
+    /// Returns the new path; empty after a failure.
+    private Optional<Path> rename(Deletion deletion) {
         var name = deletion.name();
         var log = deletion.log();
         long delayMs = deletion.delayMs();
@@ -211,12 +215,28 @@ final class LogDeletion {
             logDir.disk().rename(logDir.path().resolve(name.directoryName()), renamed);
         } catch (IOException e) {
             LOG.error(NOT_RENAMED, name, e);
-            return;
+            return Optional.empty();
         }
         logOpener.onPartitionDeleted(name);
         onDeleted.accept(new PartitionId(deletion.topicId(), name.partition()));
         LOG.info("deleted partition {}; its files are removed in {} ms", name, delayMs);
-        logDir.fileIoExecutor().runLater(delayMs, () -> deleteDirectory(renamed, areCheckpointsWritten));
+        return Optional.of(renamed);
+    }
+
+    /// Until the renames are durable, a power failure can bring a directory back. Without its topic id, it would
+    /// block the next topic of its name.
+    private void deleteAfterSync(Map<Path, Long> delaysMs, boolean areCheckpointsWritten) {
+        var executor = logDir.fileIoExecutor();
+        try {
+            logDir.disk().syncDirectory(logDir.path());
+            delaysMs.forEach(
+                    (path, delayMs) -> executor.runLater(delayMs, () -> deleteDirectory(path, areCheckpointsWritten)));
+        } catch (TransientDiskException e) {
+            LOG.debug("{} are removed later", delaysMs.keySet(), e);
+            executor.runLater(RETRY_DELAY_MS, () -> deleteAfterSync(delaysMs, areCheckpointsWritten));
+        } catch (IOException e) {
+            LOG.error("{} are removed at the next start", delaysMs.keySet(), e);
+        }
     }
 
     private static String hex(Uuid id) {
