@@ -4,7 +4,7 @@ import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.index.DerivedState;
 import io.millrace.log.producer.ProducerSnapshots;
-import io.millrace.log.recovery.FirstBatch;
+import io.millrace.log.segment.FirstBatch;
 import io.millrace.logdir.BatchedSyncs;
 import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.LogFileNames;

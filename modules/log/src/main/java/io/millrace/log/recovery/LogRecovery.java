@@ -14,6 +14,7 @@ import io.millrace.log.segment.BatchCursor;
 import io.millrace.log.segment.BatchHeaderReplay;
 import io.millrace.log.segment.CorruptSegmentException;
 import io.millrace.log.segment.DeferredFileDeletion;
+import io.millrace.log.segment.FirstBatch;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentReindex;
 import io.millrace.logdir.Durability;

@@ -1,9 +1,8 @@
-package io.millrace.log.recovery;
+package io.millrace.log.segment;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.BadSectorException;
 import io.millrace.disk.TransientDiskException;
-import io.millrace.log.segment.BatchCursor;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
@@ -29,7 +28,7 @@ public record FirstBatch(int epoch, int crc) {
 
     /// Renames the first segment if it begins with another batch. Recovery then finds its records missing.
     /// Takes and returns the names in the directory.
-    static List<String> setAsideIfForeign(PartitionDir dir, List<String> files) throws IOException {
+    public static List<String> setAsideIfForeign(PartitionDir dir, List<String> files) throws IOException {
         if (!files.contains(SEGMENT) || dir.checkpoints().recoveryPoint(dir.name()) <= 0) return files;
         var saved = readSaved(dir);
         if (saved == null) return files;
