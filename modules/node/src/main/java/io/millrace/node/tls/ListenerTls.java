@@ -155,12 +155,12 @@ public final class ListenerTls implements TlsEngineFactory {
         }
     }
 
-    /// Calls [#renew] repeatedly.
+    /// Calls [#renew] repeatedly. Any thread.
     ///
     /// @param files  reads the files; not an event loop
     /// @param values the current settings of this node; called on any thread
     void startRenewal(Loop loop, Executor files, Supplier<ConfigValues> values) {
-        loop.schedule(CHECK_INTERVAL.toNanos(), () -> renewAndRepeat(loop, files, values));
+        loop.execute(() -> renewAndRepeat(loop, files, values));
     }
 
     private void renewAndRepeat(Loop loop, Executor files, Supplier<ConfigValues> values) {

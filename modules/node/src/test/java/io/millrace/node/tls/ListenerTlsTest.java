@@ -14,6 +14,7 @@ import io.millrace.http.MonitoringServer;
 import io.millrace.http.PrometheusMetrics;
 import io.millrace.http.Readiness;
 import io.millrace.http.server.HttpListener;
+import io.millrace.net.Loop;
 import io.millrace.node.startup.StartupException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +31,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -256,5 +258,46 @@ class ListenerTlsTest {
 
     private static int enabledProtocols(ListenerTls tls) {
         return tls.createEngine(CLIENT).getEnabledProtocols().length;
+    }
+
+    /// The timers of a loop are not thread-safe, and the renewal is started by the thread that starts the node.
+    @Test
+    void theRenewalIsScheduledOnTheLoop() throws Exception {
+        var values = ConfigValues.of(settings("PEM"));
+        var loop = new RecordingLoop(new ArrayList<>(), new ArrayList<>());
+
+        ListenerTls.load("EXTERNAL", values).startRenewal(loop, Runnable::run, () -> values);
+
+        assertEquals(0, loop.timers().size());
+        loop.tasks().forEach(Runnable::run);
+        assertEquals(1, loop.timers().size());
+    }
+
+    private record RecordingLoop(List<Runnable> tasks, List<Runnable> timers) implements Loop {
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public Timer schedule(long delayNs, Runnable task) {
+            timers.add(task);
+            return () -> timers.remove(task);
+        }
+
+        @Override
+        public void atIterationEnd(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public boolean inEventLoop() {
+            return false;
+        }
+
+        @Override
+        public int index() {
+            return 0;
+        }
     }
 }
