@@ -1,8 +1,11 @@
 package io.millrace.sim.scenario;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /// Checks that a scenario detects a [Mutation] with any seed within a fixed count.
 final class MutationCheck {
@@ -19,12 +22,28 @@ final class MutationCheck {
     private static final MutatingClassLoader MUTANTS =
             new MutatingClassLoader(MutationTargetsTest.all().toList());
 
+    private static final DetectingSeeds SEEDS = new DetectingSeeds(
+            DetectingSeeds.FILE, MutationTargetsTest.all().map(Mutation::name).collect(Collectors.toSet()));
+
     private MutationCheck() {}
 
     static void assertDetected(Scenario scenario, Mutation mutation) throws ReflectiveOperationException {
-        int maxSeeds = STORAGE_SCENARIOS.contains(scenario) ? MAX_STORAGE_SEEDS : MAX_CLUSTER_SEEDS;
-        long seed = firstDetectingSeed(MUTANTS.seeds(scenario, mutation), mutation, maxSeeds);
+        long seed = detectingSeed(scenario, mutation, MUTANTS.seeds(scenario, mutation), SEEDS);
         System.out.printf("%s: seed %d detects: %s%n", scenario, seed, mutation);
+    }
+
+    /// Tries the seed that last detected the mutation. If that seed misses, searches for another and records it.
+    static long detectingSeed(Scenario scenario, Mutation mutation, LongFunction<String> run, DetectingSeeds seeds) {
+        int maxSeeds = STORAGE_SCENARIOS.contains(scenario) ? MAX_STORAGE_SEEDS : MAX_CLUSTER_SEEDS;
+        try {
+            var last = seeds.of(scenario, mutation);
+            if (last.isPresent() && mutation.isDetectedBy(run.apply(last.getAsLong()))) return last.getAsLong();
+            long seed = firstDetectingSeed(run, mutation, maxSeeds);
+            seeds.record(scenario, mutation, seed);
+            return seed;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Fails if none of the seeds from 1 to `maxSeeds` detects the mutation.

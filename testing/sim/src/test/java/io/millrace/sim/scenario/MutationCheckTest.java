@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MutationCheckTest {
 
@@ -23,6 +28,33 @@ class MutationCheckTest {
     void theSearchStopsAtTheFirstDetection() {
         assertEquals(3, MutationCheck.firstDetectingSeed(this::run, MUTATION, 10));
         assertEquals(List.of(1L, 2L, 3L), triedSeeds);
+    }
+
+    @Test
+    void theSeedThatLastDetectedAMutationIsTriedFirst(@TempDir Path folder) {
+        var file = folder.resolve("seeds.txt");
+        MutationCheck.detectingSeed(Scenario.DAYS, MUTATION, this::run, new DetectingSeeds(file, Set.of("a bug")));
+        triedSeeds.clear();
+
+        assertEquals(
+                3,
+                MutationCheck.detectingSeed(
+                        Scenario.DAYS, MUTATION, this::run, new DetectingSeeds(file, Set.of("a bug"))));
+        assertEquals(List.of(3L), triedSeeds);
+    }
+
+    @Test
+    void aSeedThatMissesIsReplacedAndOtherMutationsKeepTheirSeeds(@TempDir Path folder) throws IOException {
+        var file = Files.writeString(
+                folder.resolve("seeds.txt"), "2 DAYS a bug\n7 DAYS another bug\n8 LINKS a bug\n9 DAYS a removed bug\n");
+        var seeds = new DetectingSeeds(file, Set.of("a bug", "another bug"));
+
+        assertEquals(3, MutationCheck.detectingSeed(Scenario.DAYS, MUTATION, this::run, seeds));
+
+        assertEquals(List.of(2L, 1L, 2L, 3L), triedSeeds);
+        assertEquals(
+                List.of("3 DAYS a bug", "7 DAYS another bug", "8 LINKS a bug"),
+                Files.readAllLines(file).stream().skip(1).map(String::strip).toList());
     }
 
     @Test
