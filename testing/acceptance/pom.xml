@@ -24,8 +24,8 @@
     <!-- For the nodes of scenarios, which run for seconds. The nightly tier starts them as users do. -->
     <tests.node.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote</tests.node.options>
     <kafka.tools.version>4.3.1</kafka.tools.version>
-    <!-- When the jars of other Java clients are fetched: never for the quick tier. -->
-    <other.clients.phase>none</other.clients.phase>
+    <!-- When the jars of other Java clients are fetched, and start-up caches created: never for the quick tier. -->
+    <full.tier.phase>none</full.tier.phase>
     <nightly.jars.phase>none</nightly.jars.phase>
   </properties>
 
@@ -84,7 +84,7 @@
         <executions>
           <execution>
             <id>client-2.1.1</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/old-clients/2.1.1</outputDirectory>
@@ -100,7 +100,7 @@
           </execution>
           <execution>
             <id>client-2.8.2</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/old-clients/2.8.2</outputDirectory>
@@ -116,7 +116,7 @@
           </execution>
           <execution>
             <id>client-3.9.1</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/old-clients/3.9.1</outputDirectory>
@@ -133,7 +133,7 @@
           <execution>
             <!-- The source of a migration. -->
             <id>kafka-broker</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/kafka-broker</outputDirectory>
@@ -282,7 +282,7 @@
           </execution>
           <execution>
             <id>kafka-streams</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/kafka-streams</outputDirectory>
@@ -304,7 +304,7 @@
           <execution>
             <!-- Apicurio's serdes, without the client for Apicurio's own registry. -->
             <id>apicurio</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/apicurio</outputDirectory>
@@ -330,7 +330,7 @@
           </execution>
           <execution>
             <id>spring-kafka</id>
-            <phase>${other.clients.phase}</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/spring-kafka</outputDirectory>
@@ -358,9 +358,8 @@
           </execution>
           <execution>
             <!-- The class path of Kafka's command line tools; 4.3.1 is the newest release whose tools are published. -->
-            <!-- Kafka's tools check the files of a killed node in the quick tier too. -->
             <id>kafka-tools</id>
-            <phase>pre-integration-test</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/kafka-tools</outputDirectory>
@@ -410,7 +409,7 @@
           <execution>
             <!-- For the hundreds of nodes and commands that the scenarios start. -->
             <id>start-up-caches</id>
-            <phase>pre-integration-test</phase>
+            <phase>${full.tier.phase}</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
@@ -447,12 +446,12 @@
   <profiles>
     <profile>
       <id>full</id>
-      <properties><other.clients.phase>pre-integration-test</other.clients.phase></properties>
+      <properties><full.tier.phase>pre-integration-test</full.tier.phase></properties>
     </profile>
     <profile>
       <id>nightly</id>
       <properties>
-        <other.clients.phase>pre-integration-test</other.clients.phase>
+        <full.tier.phase>pre-integration-test</full.tier.phase>
         <nightly.jars.phase>pre-integration-test</nightly.jars.phase>
         <tests.node.options></tests.node.options>
       </properties>

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A build of all modules skips the tests in most of them. If no other module ran these tests, nobody would notice.
+@Tag("checks")
 class DeferredTestsTest {
 
     @Test

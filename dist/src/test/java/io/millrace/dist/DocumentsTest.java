@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The documents of the distribution: they are read without a source checkout.
+@Tag("checks")
 class DocumentsTest {
 
     private static final Path CHECKOUT = Path.of(System.getProperty("basedir", ""))

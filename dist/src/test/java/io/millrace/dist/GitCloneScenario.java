@@ -10,6 +10,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /// The first commands of the README, and the page about tests, in a clone of the repository.
 @Tag("nightly")
+@Tag("git-clone")
 @Isolated
 class GitCloneScenario {
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Checks the compiled classes against [ModuleRules]. Maven keeps modules apart; this test also finds I/O, clocks
 /// and randomness in deterministic code, libraries outside the modules that wrap them, and cycles between
 /// packages.
+@Tag("checks")
 class ModuleDependencyTest {
 
     private static final String NULL_MARKED = "org/jspecify/annotations/NullMarked";

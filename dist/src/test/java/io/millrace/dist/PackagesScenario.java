@@ -15,6 +15,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Builds the packages, installs each as people do, and runs the main job of the README with it: start a node, produce
 /// a record, consume it. The files in `deploy` run clusters of the container image.
 @Tag("nightly")
+@Tag("packages")
 @Isolated
 class PackagesScenario {
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /// What a release promises: anybody gets the same files, and the archive runs on other processors.
 @Tag("nightly")
+@Tag("release")
 @Isolated
 class ReleaseScenario {
 

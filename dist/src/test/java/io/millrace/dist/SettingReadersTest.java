@@ -33,10 +33,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every documented setting is read somewhere. A setting that is only defined, validated and described would have
 /// no effect, and nobody would notice.
+@Tag("checks")
 class SettingReadersTest {
 
     private static final String CONFIG = "io/millrace/config/";

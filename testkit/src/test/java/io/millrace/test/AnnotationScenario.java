@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 @WithMillrace(
         settings = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         topics = @WithMillrace.Topic(name = "orders", partitions = 2, config = "retention.ms=7654321"),

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// The commands that the guides show must have the arguments and options that the command line expects.
+@Tag("checks")
 class ManualCommandsTest {
 
     /// In a code block, or between backticks.

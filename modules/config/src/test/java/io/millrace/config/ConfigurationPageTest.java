@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Generates `docs/reference/configuration.md` from the keys. If it is out of date, `mvn -pl :config -am test
 /// -Dmillrace.docs.write=true` rewrites it.
+@Tag("checks")
 class ConfigurationPageTest {
 
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "configuration.md");

@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compacts the same log again and again, and crashes at every modification of a file or a name, then also
 /// during the recovery that follows.
+@Tag("seeds")
 class CompactionCrashTest {
 
     private final long seed = new Random().nextLong();

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// After every step, each remaining record was appended at its offset, and reading the whole log without aborted
 /// records gives the same value for every key as the list. After every compaction, the compacted part holds what
 /// a naive compaction would keep.
+@Tag("seeds")
 class CompactionModelTest {
 
     private static final int STEPS = 250;

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A full disk, independent of the reserve.
+@Tag("seeds")
 class FullDiskTest {
 
     private static final long PLENTY = 1L << 40;

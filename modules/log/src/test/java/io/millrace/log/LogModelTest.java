@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares a log with a list of batches, after random appends, reads, start offset changes, truncations, clean
 /// restarts, process kills and power failures.
+@Tag("seeds")
 class LogModelTest {
 
     private static final int STEPS = 400;

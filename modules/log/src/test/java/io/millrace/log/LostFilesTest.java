@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damages each file of a log directory in turn, after a shutdown and after a kill. The log has several segments and
 /// leader epochs, aborted transactions, deleted records, and timestamps out of order.
+@Tag("seeds")
 class LostFilesTest {
 
     private static final int MAX_TIME_MS = 100;

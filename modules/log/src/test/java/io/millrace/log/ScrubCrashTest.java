@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Repairs the same corruption repeatedly, and kills the process at every change of a file or file name; then
 /// at every change during the recovery that follows.
+@Tag("seeds")
 class ScrubCrashTest {
 
     private static final List<Integer> DAMAGED = List.of(5, 6, 11);

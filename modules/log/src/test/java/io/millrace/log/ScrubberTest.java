@@ -20,11 +20,13 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Verification of closed segments on the disk, and their repair while the log is in use.
+@Tag("seeds")
 class ScrubberTest {
 
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);

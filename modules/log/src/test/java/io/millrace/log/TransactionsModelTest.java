@@ -16,12 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares the transactions of a log with a list of its batches: the first unstable offset, and which
 /// transactions were aborted. Several producers append; the process shuts down cleanly, is killed or loses
 /// power; the log is truncated, trimmed and rolled.
+@Tag("seeds")
 class TransactionsModelTest {
 
     private static final int STEPS = 500;

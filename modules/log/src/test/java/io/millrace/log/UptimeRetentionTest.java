@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// No segment is deleted before the log directory was open for its retention time, regardless of clock changes,
 /// record timestamps and restarts.
+@Tag("seeds")
 class UptimeRetentionTest {
 
     private static final long TEN_YEARS_MS = TimeUnit.DAYS.toMillis(3650);

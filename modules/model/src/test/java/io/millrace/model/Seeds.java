@@ -1,5 +1,7 @@
 package io.millrace.model;
 
+import java.util.stream.LongStream;
+
 /// How many seeds a randomised test runs.
 public final class Seeds {
 
@@ -11,6 +13,19 @@ public final class Seeds {
     public static int count(int usual) {
         int percent = Integer.getInteger("seeds.percent", 100);
         return Integer.getInteger("sim.seeds", Math.ceilDiv(usual * percent, 100));
+    }
+
+    /// The seeds from 1 to [#count]. With `-Dseeds.range=3/10`, only the third of ten consecutive ranges.
+    public static long[] range(int usual) {
+        return range(count(usual), System.getProperty("seeds.range", "1/1"));
+    }
+
+    static long[] range(long count, String fraction) {
+        var numbers = fraction.split("/", 2);
+        int index = Integer.parseInt(numbers[0]);
+        int ranges = Integer.parseInt(numbers[1]);
+        return LongStream.rangeClosed(count * (index - 1) / ranges + 1, count * index / ranges)
+                .toArray();
     }
 
     /// For a test that tries every case, such as a crash at each write: the quick tier tries every fifth case.

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// them.
 @MillraceOnly("the settings file is for one process without a controller listener")
 @Tag("full")
+@Tag("security")
 class AccessScenario {
 
     @TempDir

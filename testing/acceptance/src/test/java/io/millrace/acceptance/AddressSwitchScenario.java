@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// in the DNS. A proxy stands for the name.
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
+@Tag("links")
 @Weight(2)
 class AddressSwitchScenario {
 

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// groups.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("protocol")
 class AdminScenario {
 
     @Test

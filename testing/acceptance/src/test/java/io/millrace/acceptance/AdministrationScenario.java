@@ -35,6 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 /// interrupted after each change. All ways must end in the same state. `-Doperations=queue.*` selects rows.
 @MillraceOnly("Kafka has no REST API")
 @Tag("full")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AdministrationScenario {
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The whole cluster goes back to a snapshot, while its clients keep running.
 @MillraceOnly("Kafka issues the same ids and epochs again")
 @Tag("full")
+@Tag("disks")
 class AllSnapshotsScenario {
 
     @Test

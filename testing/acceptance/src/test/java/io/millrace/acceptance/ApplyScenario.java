@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `millrace apply` and `export`, with the file of the manual.
 @MillraceOnly("Kafka has no queues, views and schemas")
 @Tag("full")
+@Tag("commands")
 class ApplyScenario {
 
     private static final List<String> UNCHANGED = List.of("nothing to change");

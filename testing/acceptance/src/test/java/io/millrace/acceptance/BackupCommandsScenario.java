@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Flushes and restores with the default times, so that nothing reaches the store by itself.
 @MillraceOnly("Kafka has no backups")
 @Tag("full")
+@Tag("object-store")
 @Weight(3)
 class BackupCommandsScenario {
 

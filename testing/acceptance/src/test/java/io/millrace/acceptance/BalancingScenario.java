@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// An operator who has turned balancing off changes the copies of a topic, balances once, and replaces a node.
 @MillraceOnly("Kafka has none of these commands")
 @Tag("full")
+@Tag("cluster")
 @Weight(3)
 class BalancingScenario {
 

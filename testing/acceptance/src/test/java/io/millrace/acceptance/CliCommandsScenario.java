@@ -19,6 +19,7 @@ import org.junit.jupiter.api.function.Executable;
 /// Runs the command tests of the module `cli` against the broker.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("commands")
 class CliCommandsScenario {
 
     private record Command(String name, Executable test) {}

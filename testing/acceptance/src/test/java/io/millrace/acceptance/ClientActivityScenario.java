@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// Real clients appear in the list of clients, and their metrics in Prometheus' format and at a collector.
 @MillraceOnly("Kafka lists no clients, and needs a plugin for their metrics")
 @Tag("full")
+@Tag("http")
 class ClientActivityScenario {
 
     private static final Map<String, Metric> COLLECTED = new ConcurrentHashMap<>();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /// first one.
 @MillraceOnly("the settings file is for one process without a controller listener")
 @Tag("full")
+@Tag("security")
 class ClientLoginsScenario {
 
     /// The ways to log in, and whose topic is then seen.

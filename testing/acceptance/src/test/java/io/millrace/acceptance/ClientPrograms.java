@@ -121,7 +121,7 @@ final class ClientPrograms {
     private static List<String> install(String... command) {
         try (var step = ChildProcess.start(String.join(" ", command), SOURCES, List.of(command))) {
             assertEquals(
-                    0, step.awaitExit(INSTALL_TIMEOUT), () -> "see .ci/run for what to install\n" + step.transcript());
+                    0, step.awaitExit(INSTALL_TIMEOUT), () -> "run .ci/install full\n" + step.transcript());
             return step.lines();
         }
     }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients that leave state behind, on a node with the smallest default heap.
 @MillraceOnly("Kafka has no budgets")
 @Tag("full")
+@Tag("clients")
 class ClientStateScenario {
 
     private static final String TOPIC = "events";

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// At the end it writes the records `aborted` and `committed` in transactions with these results.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("clients")
 @Weight(2)
 class ClientsScenario {
 

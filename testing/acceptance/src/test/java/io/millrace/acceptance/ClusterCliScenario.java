@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 /// Runs the cluster tests of the module `cli` against a three-node cluster whose nodes are killed and restarted.
 @MillraceOnly("Kafka has neither millrace dev nor these commands")
 @Tag("full")
+@Tag("cluster")
 @Weight(3)
 class ClusterCliScenario {
 

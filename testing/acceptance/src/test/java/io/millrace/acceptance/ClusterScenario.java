@@ -17,6 +17,8 @@ import org.junit.jupiter.api.condition.OS;
 
 /// Real clients produce to three nodes while nodes are killed, restarted and drained. No acknowledged record is
 /// lost, and the clients see retriable errors only.
+@Tag("full")
+@Tag("cluster")
 @MillraceOnly("the tests start Kafka only as a single node")
 @Weight(3)
 class ClusterScenario {
@@ -43,7 +45,6 @@ class ClusterScenario {
     }
 
     @Test
-    @Tag("full")
     void aRollingRestartCausesNoProducerError() {
         try (var cluster = Cluster.start(3)) {
             create(cluster);
@@ -62,7 +63,6 @@ class ClusterScenario {
     }
 
     @Test
-    @Tag("full")
     void drainingNodesCausesNoProducerError() {
         try (var cluster = Cluster.startWithoutFailover(3)) {
             create(cluster);
@@ -85,7 +85,6 @@ class ClusterScenario {
     }
 
     @Test
-    @Tag("full")
     void topicsAreCreatedAndRecordsProducedAfterTheControllerIsKilled() {
         try (var cluster = Cluster.start(3)) {
             create(cluster);

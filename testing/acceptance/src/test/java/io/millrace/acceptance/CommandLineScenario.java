@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Runs commands as scripts do: with the launcher, in a process each, and checks output and exit codes.
+@Tag("commands")
 @ExtendWith(SharedBroker.class)
 class CommandLineScenario {
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// Compacted topics keep the last value of every key, and get smaller.
 @Tag("full")
+@Tag("disks")
 class CompactionScenario {
 
     private static final Map<String, String> FREQUENT_COMPACTION = Map.of(

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("protocol")
 class ConfigErrorsScenario {
 
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The store of a running [OrderPipeline] is copied at random moments, and each copy is restored.
 @MillraceOnly("Kafka has no restore")
 @Tag("nightly")
+@Tag("object-store")
 @Weight(3)
 class ConsistentRestoreScenario {
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// quotas and reassignments. They learn that there is nothing, and do not fail.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("protocol")
 class ConsoleQueriesScenario {
 
     @Test

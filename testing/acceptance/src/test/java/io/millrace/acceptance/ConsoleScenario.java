@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no web console")
 @Tag("full")
+@Tag("http")
 @Weight(3)
 class ConsoleScenario {
 

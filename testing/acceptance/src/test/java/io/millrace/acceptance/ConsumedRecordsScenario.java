@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// them, and never before.
 @MillraceOnly("Kafka has no such setting")
 @Tag("full")
+@Tag("queues")
 @Weight(3)
 class ConsumedRecordsScenario {
 

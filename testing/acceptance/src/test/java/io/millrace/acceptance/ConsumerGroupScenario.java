@@ -26,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// join, leave and are killed.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
+@Tag("clients")
 class ConsumerGroupScenario {
 
     private static final int PARTITIONS = 6;

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /// Two programs copy a topic in transactions, and abort some. The broker and one of the programs are killed
 /// meanwhile. In the end every record has been copied exactly once, in order.
+@Tag("full")
+@Tag("clients")
 class CopyScenario {
 
     private static final int PARTITIONS = 3;
@@ -28,7 +30,6 @@ class CopyScenario {
     }
 
     @Test
-    @Tag("full")
     void everyRecordIsCopiedOnceWithTheClassicProtocol() {
         assertEveryRecordIsCopiedOnce("classic");
     }

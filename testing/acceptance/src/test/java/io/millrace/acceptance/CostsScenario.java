@@ -9,10 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Commands and routes say what a change costs.
+@Tag("full")
+@Tag("commands")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 class CostsScenario {

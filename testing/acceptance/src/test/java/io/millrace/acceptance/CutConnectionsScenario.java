@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// that proxy.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("protocol")
 class CutConnectionsScenario {
 
     private static final int RECORDS = 20_000;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// them.
 @MillraceOnly("Kafka trusts its files")
 @Tag("full")
+@Tag("disks")
 @Timeout(45 * 60)
 @Weight(2)
 class DamagedFilesScenario {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Compares `millrace dlq` with the REST API: both must do the same with the same dead letters.
 @MillraceOnly("Kafka has no REST API")
 @Tag("full")
+@Tag("queues")
 class DeadLetterAnswersScenario {
 
     /// What both say about a redrive, with the names of the REST API first.

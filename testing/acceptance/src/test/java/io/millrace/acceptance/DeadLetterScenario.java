@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the dead letters of share groups (KIP-1191) with Kafka's KafkaShareConsumer.
 @MillraceOnly("Kafka writes dead letters only if each group is configured for it")
 @Tag("full")
+@Tag("queues")
 class DeadLetterScenario {
 
     private static final int RECORDS = 2_000;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Tests delayed records with Kafka's consumers, and a broker that is killed.
 @MillraceOnly("Kafka has no delayed records")
 @Tag("full")
+@Tag("queues")
 class DelayedRecordsScenario {
 
     private static final int RECORDS = 3_000;

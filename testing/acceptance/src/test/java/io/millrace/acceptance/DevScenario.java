@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs `millrace dev`, and the commands that it and `cluster invite` print.
 @MillraceOnly("Kafka has no millrace dev")
 @Tag("full")
+@Tag("cluster")
 @Weight(3)
 class DevScenario {
 

@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `log dump` and `log verify` tell an empty partition, which has no files, from a partition that is missing.
+@Tag("full")
+@Tag("disks")
 @MillraceOnly("the commands read the metadata of Millrace")
 @Weight(2)
 class EmptyPartitionScenario {

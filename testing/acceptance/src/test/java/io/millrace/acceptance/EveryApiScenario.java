@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 /// Sends minimal, random and corrupted requests for every API version that the broker advertises.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("protocol")
 class EveryApiScenario {
 
     /// The APIs that clients and tools need.

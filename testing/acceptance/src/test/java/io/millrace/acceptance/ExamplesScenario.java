@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Runs the programs in `examples`. Each exits after its fifth copy and is started again, as their README
 /// describes.
 @Tag("full")
+@Tag("commands")
 class ExamplesScenario {
 
     /// A line of `rest-api.sh`.

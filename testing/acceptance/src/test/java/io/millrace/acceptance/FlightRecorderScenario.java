@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// An operator records a running node, as docs/operate/latency.md describes.
 @Tag("full")
+@Tag("disks")
 @MillraceOnly("Kafka has no events of its own")
 class FlightRecorderScenario {
     private static final List<String> EVENTS =

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Tests the admin APIs for classic consumer groups, with and without live members.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("protocol")
 class GroupAdminScenario {
 
     @Test

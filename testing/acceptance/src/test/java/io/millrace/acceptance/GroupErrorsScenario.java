@@ -48,6 +48,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("protocol")
 class GroupErrorsScenario {
 
     private String topic = "";

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SharedBroker.class)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
+@Tag("clients")
 @Weight(2)
 class GroupScenario {
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// removing their members.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("protocol")
 class GroupViewScenario {
 
     @Test

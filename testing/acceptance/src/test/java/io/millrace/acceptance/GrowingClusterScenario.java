@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// A cluster that was begun with one node: when others join, everything gets copies on them without a command.
 @MillraceOnly("Kafka does not move partitions by itself")
 @Tag("full")
+@Tag("cluster")
 @Weight(3)
 class GrowingClusterScenario {
 

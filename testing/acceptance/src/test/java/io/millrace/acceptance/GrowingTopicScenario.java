@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /// `stopped` when they have stopped writing at the end of their input.
 @MillraceOnly("Kafka has no splits")
 @Tag("full")
+@Tag("protocol")
 @Weight(4)
 class GrowingTopicScenario {
 

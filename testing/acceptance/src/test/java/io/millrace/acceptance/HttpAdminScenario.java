@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests topics, nodes and the state of the cluster over HTTP.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("http")
 @Weight(2)
 class HttpAdminScenario {
 

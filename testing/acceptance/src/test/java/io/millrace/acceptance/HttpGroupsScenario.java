@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.cli.CliRun;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests what HTTP clients see and change of groups.
+@Tag("full")
+@Tag("http")
 @MillraceOnly("Kafka has no HTTP port")
 class HttpGroupsScenario {
 

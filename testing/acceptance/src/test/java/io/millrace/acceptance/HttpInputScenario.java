@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("http")
 class HttpInputScenario {
 
     @ParameterizedTest

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests reading over HTTP: long polls, streams, and members of consumer groups beside a Kafka consumer.
+@Tag("full")
+@Tag("http")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Weight(2)
@@ -153,7 +155,6 @@ class HttpReadScenario {
     /// As behind a load balancer: every request goes to another node, also those for partitions that it does not
     /// lead.
     @Test
-    @Tag("full")
     void aMemberMovesToTheNodeThatIsPolled() {
         try (var cluster = Cluster.startWithoutFailover(2)) {
             var messages = "/api/v1/topics/balanced/messages";

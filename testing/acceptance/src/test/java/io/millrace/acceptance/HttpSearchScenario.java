@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("http")
 class HttpSearchScenario {
 
     private static final int IN_BUSY_PARTITION = 450;

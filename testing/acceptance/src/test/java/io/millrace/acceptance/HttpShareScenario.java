@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests workers that receive the messages of share groups over HTTP.
+@Tag("full")
+@Tag("queues")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 class HttpShareScenario {
@@ -229,7 +231,6 @@ class HttpShareScenario {
     }
 
     @Test
-    @Tag("full")
     void theWorkersInTheExamplesAcceptReleaseAndReject(BrokerProcess broker) {
         Programs.find("curl", "curl");
         Programs.find("jq", "jq");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("http")
 class HttpTransactionScenario {
 
     @Test

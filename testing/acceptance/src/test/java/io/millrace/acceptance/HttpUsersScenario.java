@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// Tests users, ACLs and offset resets over HTTP.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("security")
 class HttpUsersScenario {
 
     private static final Map<String, String> SETTINGS = Map.of(

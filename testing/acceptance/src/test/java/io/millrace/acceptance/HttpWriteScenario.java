@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Tests writing over HTTP, with and without an `Idempotency-Key`.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("http")
 @Weight(3)
 class HttpWriteScenario {
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// beginning of a request, the beginning of a TLS handshake, or noise.
 @MillraceOnly("the settings file is for one process without a controller listener")
 @Tag("full")
+@Tag("protocol")
 class IdleConnectionsScenario {
 
     private static final int CONNECTIONS = 10_000;

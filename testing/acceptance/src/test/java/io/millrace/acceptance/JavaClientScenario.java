@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Releases of kafka-clients produce and consume.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("clients")
 class JavaClientScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -28,10 +28,13 @@ import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Checks details of responses that the protocol leaves open, and that are as in Kafka all the same.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 class KafkaAnswersScenario {
 

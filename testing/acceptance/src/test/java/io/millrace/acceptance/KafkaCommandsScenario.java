@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Runs Kafka's own command line tools on the broker. They print the same on a broker of Apache Kafka.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("commands")
 class KafkaCommandsScenario {
 
     private static final String GROUPS = "consumer.group.ConsumerGroupCommand";

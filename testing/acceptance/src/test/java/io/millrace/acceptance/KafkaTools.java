@@ -52,7 +52,7 @@ final class KafkaTools {
         var jars = Path.of(System.getProperty("acceptance.target", "target"), "kafka-tools")
                 .toAbsolutePath();
         if (!Files.isDirectory(jars))
-            throw new IllegalStateException(jars + " does not exist: run mvn verify to create it");
+            throw new IllegalStateException(jars + " does not exist: run mvn verify -Pfull to create it");
         return jars;
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// kcat, and so librdkafka, produces, consumes, and lists metadata and offsets.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("clients")
 class KcatScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -28,10 +28,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The commands and routes around keys and their partitions, on one node.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no splits")
 class KeepOrderScenario {

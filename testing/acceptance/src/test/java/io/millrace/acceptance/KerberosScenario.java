@@ -46,6 +46,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// Logs in with tickets of a real KDC. Each user may use only the topic with its own name, so the topics that a
 /// client sees tell who it is.
 @Tag("full")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ResourceLock(Kdc.REALM)
 class KerberosScenario {

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills the broker under load and restarts it, several times. No acknowledged record or committed offset is lost.
+@Tag("full")
+@Tag("disks")
 class KillScenario {
 
     private static final int ROUNDS = 3;
@@ -64,7 +66,6 @@ class KillScenario {
 
     /// A group continues at its last committed offsets after both the broker and the member were killed.
     @Test
-    @Tag("full")
     void aGroupResumesAtItsCommittedOffset() {
         try (var broker = BrokerProcess.start(Map.of())) {
             var topic = TestTopics.create(broker, "resumed", 2);

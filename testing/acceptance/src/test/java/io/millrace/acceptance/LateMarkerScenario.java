@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Repeats the commit marker of a transaction after the producer has put offsets into its next transaction.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 class LateMarkerScenario {
 
@@ -56,7 +58,6 @@ class LateMarkerScenario {
     }
 
     @Test
-    @Tag("full")
     void aLateMarkerIsAlsoRefusedAfterACrash() throws Exception {
         try (var broker = BrokerProcess.start(Map.of());
                 var rpc = RawConnection.connect(broker)) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// librdkafka copies a topic in transactions, with its Python client.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("clients")
 class LibrdkafkaScenario {
 
     private static final int RECORDS = 100;

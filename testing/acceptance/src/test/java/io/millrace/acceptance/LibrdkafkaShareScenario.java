@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /// built.
 @MillraceOnly("Kafka has no pauses between deliveries")
 @Tag("full")
+@Tag("queues")
 class LibrdkafkaShareScenario {
 
     @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// A link from Apache Kafka whose user has half the permissions.
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
+@Tag("links")
 @Weight(2)
 class LinkCheckScenario {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// forwards.
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
+@Tag("links")
 @Weight(3)
 class LinkKillScenario {
 

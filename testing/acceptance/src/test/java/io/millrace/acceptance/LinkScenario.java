@@ -30,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 @MillraceOnly("Kafka has no links")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("links")
 @Weight(3)
 class LinkScenario {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// A broker has two log directories, and a client moves a partition between them.
 @MillraceOnly("ApacheKafka.java starts Kafka with one directory")
 @Tag("full")
+@Tag("disks")
 class LogDirectoriesScenario {
 
     private static final int RECORDS = 2_000;

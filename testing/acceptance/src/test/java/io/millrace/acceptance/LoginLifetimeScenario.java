@@ -43,6 +43,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// topic and a group of users with the same name.
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("security")
 @Weight(2)
 @ResourceLock(Kdc.REALM)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

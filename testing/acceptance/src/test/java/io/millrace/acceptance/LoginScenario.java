@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// reach.
 @MillraceOnly("the settings file is for one process without a controller listener")
 @Tag("full")
+@Tag("security")
 class LoginScenario {
 
     private static final String TOPIC = "orders";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Tests that workers keep their jobs while nodes are drained and restarted.
 @MillraceOnly("Kafka does not store locks")
 @Tag("nightly")
+@Tag("queues")
 class LongJobsScenario {
 
     private static HttpWorker createQueue(HttpApi api, String name, int replicas) {

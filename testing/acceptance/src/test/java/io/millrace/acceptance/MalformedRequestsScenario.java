@@ -34,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 /// memory.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("protocol")
 class MalformedRequestsScenario {
 
     private static final int MIB = 1 << 20;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.function.Executable;
 /// commands are those of the page; only the address of Kafka is replaced.
 @MillraceOnly("Kafka has no links")
 @Tag("full")
+@Tag("links")
 @Weight(3)
 class MigrationScenario {
 

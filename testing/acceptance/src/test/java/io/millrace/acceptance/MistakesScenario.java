@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// undoes each with the command of the manual. Nobody flushes, and the store gets nothing by itself in that time.
 @MillraceOnly("Kafka has no backups")
 @Tag("full")
+@Tag("object-store")
 @Weight(3)
 class MistakesScenario {
 

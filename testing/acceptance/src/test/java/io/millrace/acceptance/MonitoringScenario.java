@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("http")
 @Weight(2)
 class MonitoringScenario {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node starts from a snapshot of its disk, and finds newer backups and records in its object store.
 @MillraceOnly("Kafka has no backups")
 @Tag("full")
+@Tag("object-store")
 class NewerBackupScenario {
 
     @TempDir

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// versions.
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
+@Tag("links")
 @Weight(2)
 class OldKafkaLinkScenario {
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The data directory of node 3 is restored from a snapshot, with its partitions and its metadata log.
 @MillraceOnly("Kafka loses records")
 @Tag("full")
+@Tag("disks")
 @Weight(3)
 class OlderDiskScenario {
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// uses leader epochs again.
 @MillraceOnly("Kafka's voters do not grow with the cluster")
 @Tag("nightly")
+@Tag("disks")
 @Weight(3)
 class OnlyVoterSnapshotScenario {
 

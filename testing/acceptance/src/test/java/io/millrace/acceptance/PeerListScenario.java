@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /// How nodes find each other: at their first start, after a move, and after a start without their disks.
 @Tag("full")
+@Tag("cluster")
 @MillraceOnly("Kafka's nodes are given their cluster id")
 class PeerListScenario {
     private static final List<String> TOKEN = List.of("--token", "7".repeat(64));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 @Tag("full")
+@Tag("commands")
 class ProxyExampleScenario {
 
     private static final String HOST = "Host: millrace.example.com";

@@ -15,10 +15,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Uses `millrace queue` and `/api/v1/queues`, with workers that use HTTP.
+@Tag("full")
+@Tag("queues")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no counts of share groups")
 class QueueCommandsScenario {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues lose, repeat and reorder no jobs, whatever rights their users have and in whatever order they start.
 @Tag("full")
+@Tag("queues")
 @MillraceOnly("Kafka has no queues")
 class QueueSafetyScenario {
 

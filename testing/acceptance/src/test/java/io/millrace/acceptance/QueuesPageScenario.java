@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 /// the node and the path of the worker are replaced.
 @MillraceOnly("the page describes Millrace")
 @Tag("full")
+@Tag("commands")
 class QueuesPageScenario {
 
     private static final Path HOME = Millrace.launcher().resolve("../..").normalize();

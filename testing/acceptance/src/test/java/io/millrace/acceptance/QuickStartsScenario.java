@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the program of each quick start in `docs/start`, and compares it with its page.
 @Tag("full")
+@Tag("commands")
 class QuickStartsScenario {
 
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();

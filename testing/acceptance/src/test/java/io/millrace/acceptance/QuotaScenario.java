@@ -30,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 /// Quotas set with Kafka's own tools slow down the clients that they are for, and nobody else.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("security")
 class QuotaScenario {
 
     private static final int VALUE_BYTES = 100_000;

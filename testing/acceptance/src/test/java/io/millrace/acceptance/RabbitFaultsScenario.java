@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Bridges to a real RabbitMQ lose nothing when either side fails, blocks or refuses.
 @MillraceOnly("bridges are Millrace's")
 @Tag("nightly")
+@Tag("rabbitmq")
 @Weight(3)
 class RabbitFaultsScenario {
 

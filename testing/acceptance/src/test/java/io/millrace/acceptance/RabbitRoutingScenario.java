@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// of it. `-Dacceptance.seed` repeats a run.
 @MillraceOnly("bridges are Millrace's")
 @Tag("nightly")
+@Tag("rabbitmq")
 @Weight(2)
 class RabbitRoutingScenario {
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Bridges take nothing from the applications of a real RabbitMQ, give them nothing twice, and hide no gap.
 @MillraceOnly("bridges are Millrace's")
 @Tag("nightly")
+@Tag("rabbitmq")
 @Weight(2)
 class RabbitSafetyScenario {
 

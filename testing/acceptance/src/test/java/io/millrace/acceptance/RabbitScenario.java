@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// Follows `docs/migrate/rabbitmq.md` with a real RabbitMQ, and compares imported views with its routing.
 @MillraceOnly("bridges are Millrace's")
 @Tag("full")
+@Tag("links")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Weight(2)
 class RabbitScenario {

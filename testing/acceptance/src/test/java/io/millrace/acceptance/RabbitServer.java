@@ -88,11 +88,11 @@ final class RabbitServer implements AutoCloseable {
         server = run("rabbitmq-server");
     }
 
-    /// Where `.ci/run` installs it, or else on the PATH.
+    /// Where `.ci/install` installs it, or else on the PATH.
     private static String program(String name) {
         var cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
         var installed = Path.of(cache, "millrace", "rabbitmq", "bin", name);
-        return Programs.find(Files.exists(installed) ? installed.toString() : name, "rabbitmq-server, or see .ci/run");
+        return Programs.find(Files.exists(installed) ? installed.toString() : name, "rabbitmq-server, or see .ci/install");
     }
 
     private ChildProcess run(String name, String... arguments) {

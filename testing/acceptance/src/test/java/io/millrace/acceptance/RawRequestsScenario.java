@@ -24,6 +24,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Sends requests byte by byte that clients send by habit or by mistake. The table says what Apache Kafka does
 /// with each: it ignores the oddity, refuses the request with an error code, or closes the connection.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RawRequestsScenario {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// is killed meanwhile. No acknowledged record is lost.
 @MillraceOnly("the tests start Kafka only as a single node")
 @Tag("full")
+@Tag("protocol")
 @Weight(3)
 class ReassignmentScenario {
 

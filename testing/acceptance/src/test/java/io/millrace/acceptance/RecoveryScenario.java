@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// Nodes are lost for good, and the operator types only what the messages advise.
 @MillraceOnly("Kafka has neither millrace dev nor these commands")
 @Tag("full")
+@Tag("cluster")
 @Weight(3)
 class RecoveryScenario {
 

@@ -3,10 +3,13 @@ package io.millrace.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A position in a deleted topic is neither used nor committed in a new topic of the same name.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
 class RecreatedTopicScenario {

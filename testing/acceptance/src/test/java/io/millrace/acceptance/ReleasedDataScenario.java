@@ -39,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// 1c087a8 is release 0.2, and has also stored something with each feature that it added.
 /// So has a18a764, release 0.3, whose archives also contain its `bucket`.
 /// 5f0c0e3, release 0.4, has stored the same, and its partitions were dormant.
+@Tag("full")
+@Tag("upgrades")
 @MillraceOnly("the data directories are Millrace's")
 class ReleasedDataScenario {
 

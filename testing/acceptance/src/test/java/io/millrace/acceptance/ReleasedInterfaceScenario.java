@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// The script uses every route, so it also serves [AuditedRoutes].
 @Tag("full")
+@Tag("upgrades")
 @MillraceOnly("the commands and routes are Millrace's")
 @Weight(2)
 class ReleasedInterfaceScenario {

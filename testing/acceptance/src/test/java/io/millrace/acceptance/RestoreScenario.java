@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// All data directories are lost, and a cluster comes back from its object store.
+@Tag("full")
+@Tag("object-store")
 @MillraceOnly("Kafka has no restore")
 @Weight(3)
 class RestoreScenario {
@@ -113,7 +115,6 @@ class RestoreScenario {
     }
 
     @Test
-    @Tag("full")
     void aClusterIsFollowedAndThenReplacedWhileItRuns(@TempDir Path directory) throws Exception {
         try (var server = new S3Server(S3Server.Kind.MINIO, directory).start()) {
             settings.putAll(server.settings());

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Records that have yet to be processed or delivered survive a restore.
 @MillraceOnly("Kafka has no restore")
 @Tag("nightly")
+@Tag("object-store")
 class RestoredWorkScenario {
 
     private static final Map<String, String> SETTINGS =

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Dedicated controllers and brokers, with an object store.
 @MillraceOnly("nodes join and leave with commands of Millrace")
 @Tag("nightly")
+@Tag("cluster")
 @Weight(3)
 class RolesScenario {
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Restarts members of a group of fifty one after the other, as in a rolling upgrade of an application, while
 /// records are produced.
 @Tag("full")
+@Tag("clients")
 class RollingScenario {
 
     private static final int MEMBERS = 50;

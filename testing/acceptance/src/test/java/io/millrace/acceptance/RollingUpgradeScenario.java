@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Upgrades three nodes of the previous release by the steps of `docs/operate/upgrading.md`, while clients write
 /// and read. That release has restored the cluster from a backup, and a node goes back to it on the way.
 @Tag("full")
+@Tag("upgrades")
 @MillraceOnly("the releases are Millrace's")
 @Weight(3)
 class RollingUpgradeScenario {

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no schema registry")
 @Tag("full")
+@Tag("http")
 class SchemaClientsScenario {
 
     private static final int PREFIX_BYTES = 5;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Registers schemas at all nodes of a cluster, and kills the node that appends them.
 @MillraceOnly("Kafka has no schema registry")
 @Tag("full")
+@Tag("http")
 @Weight(3)
 class SchemaClusterScenario {
 

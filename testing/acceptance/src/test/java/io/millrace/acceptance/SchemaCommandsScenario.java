@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no schema registry")
 @Tag("full")
+@Tag("http")
 class SchemaCommandsScenario {
 
     private static final String ORDER =

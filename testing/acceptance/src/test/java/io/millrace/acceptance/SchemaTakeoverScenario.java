@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Starts the schema registry on a topic that Confluent's registry has written, in several versions over the years.
 @MillraceOnly("Kafka has no schema registry")
 @Tag("full")
+@Tag("http")
 class SchemaTakeoverScenario {
 
     /// Key and value of each record. The oldest versions wrote the members in another order, and other magic numbers.

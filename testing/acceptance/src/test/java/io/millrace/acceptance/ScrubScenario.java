@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /// The background scrub finds a changed byte in a closed segment of a running broker, and quarantines its batch.
 @MillraceOnly("Kafka does not verify old segments")
 @Tag("full")
+@Tag("disks")
 class ScrubScenario {
 
     private static final int RECORDS = 4_000;

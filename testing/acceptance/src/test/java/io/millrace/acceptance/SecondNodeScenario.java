@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// A first node that cannot know whether its peers have a cluster already.
 @Tag("full")
+@Tag("cluster")
 @MillraceOnly("Kafka's nodes are given their cluster id")
 class SecondNodeScenario {
 

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// the settings that the scenarios of their features leave at their defaults.
 @MillraceOnly("some settings are Millrace's own")
 @Tag("full")
+@Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
 class SettingsScenario {

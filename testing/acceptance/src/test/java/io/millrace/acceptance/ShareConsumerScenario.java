@@ -26,6 +26,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests the delivery of records to share groups (KIP-932) with Kafka's KafkaShareConsumer.
+@Tag("full")
+@Tag("queues")
 @Execution(ExecutionMode.CONCURRENT)
 class ShareConsumerScenario {
 
@@ -116,7 +118,6 @@ class ShareConsumerScenario {
 
     /// The lock of the records expires while their member does not poll.
     @Test
-    @Tag("full")
     void theRecordsOfASlowMemberGoToAnother() {
         var topic = TestTopics.create(broker, "orphans", 1);
         var group = group();
@@ -137,7 +138,6 @@ class ShareConsumerScenario {
 
     /// The group begins with new records, but this one is older than the assignment of its partition.
     @Test
-    @Tag("full")
     void anAddedPartitionIsReadFromItsFirstRecord() {
         var topic = TestTopics.create(broker, "growing", 1);
         try (var member = member(TestTopics.uniqueName("workers"), topic);
@@ -161,7 +161,6 @@ class ShareConsumerScenario {
 
     /// The group begins with new records, and this one is older than the assignment of its topic.
     @Test
-    @Tag("full")
     void aTopicThatIsCreatedAfterTheSubscriptionIsReadFromItsFirstRecord() {
         var topic = TestTopics.uniqueName("later");
         try (var member = member(TestTopics.uniqueName("workers"), topic)) {
@@ -178,7 +177,6 @@ class ShareConsumerScenario {
 
     /// Its connection breaks, which releases its records. Their locks would last for an hour.
     @Test
-    @Tag("full")
     void theRecordsOfAKilledMemberGoToTheOthers() {
         var topic = TestTopics.create(broker, "crashes", 1);
         var group = group();
@@ -202,7 +200,6 @@ class ShareConsumerScenario {
 
     /// A record that takes longer than its lock lasts is not delivered to another member.
     @Test
-    @Tag("full")
     void aRenewedRecordStaysWithItsMember() {
         var topic = TestTopics.create(broker, "long-tasks", 1);
         var group = group();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// Tests that a share group loses nothing, and gets nothing again that it has acknowledged, while nodes are
 /// killed. Each node leads partitions of the topic, and coordinates the state of others.
 @Tag("full")
+@Tag("queues")
 @Weight(3)
 class ShareFailoverScenario {
 

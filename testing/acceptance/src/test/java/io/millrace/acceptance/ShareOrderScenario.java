@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// deliveries, and dead letters with the whole record.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
+@Tag("queues")
 class ShareOrderScenario {
 
     private static BrokerProcess broker;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no views")
 @Tag("full")
+@Tag("queues")
 class ShareViewScenario {
 
     private static final int PER_CODEC = 900;

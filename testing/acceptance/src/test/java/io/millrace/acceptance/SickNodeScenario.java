@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// A leader loses its peers but not its clients, first in one direction and then in both, while clients run.
 @Tag("full")
+@Tag("cluster")
 @MillraceOnly("Kafka demotes no nodes")
 @Weight(3)
 class SickNodeScenario {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// People and applications log in at a real OpenID Connect provider, and have the permissions of their groups.
 @MillraceOnly("Kafka has neither a console nor groups of users")
 @Tag("full")
+@Tag("security")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Execution(ExecutionMode.SAME_THREAD)
 @Weight(4)

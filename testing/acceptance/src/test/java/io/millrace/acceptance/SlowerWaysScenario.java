@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A node without features of Linux, as on macOS or in a strict container.
 @Tag("full")
+@Tag("disks")
 class SlowerWaysScenario {
 
     /// More commits and fetches than a node makes before it links the system calls.

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// files that other clients use. Kafka ends each session after two seconds.
 @MillraceOnly("Kafka has no links")
 @Tag("nightly")
+@Tag("links")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Weight(2)
 @ResourceLock(Kdc.REALM)

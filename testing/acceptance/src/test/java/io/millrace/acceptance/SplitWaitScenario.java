@@ -18,11 +18,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Consumer groups that begin a topic after it has grown from one partition to two. The records have no keys, so
 /// that the test chooses their partitions.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no splits")
 class SplitWaitScenario {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// back and repeated.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("clients")
 class SpringScenario {
 
     private static final int RECORDS = 100;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Tests starting, stopping and killing the broker process, its startup output, and the errors of `millrace
 /// start`.
 @Tag("full")
+@Tag("cluster")
 class StartStopScenario {
 
     /// SIGTERM ends the broker, with exit code 0 or 143 (128 + SIGTERM), and no record is lost.

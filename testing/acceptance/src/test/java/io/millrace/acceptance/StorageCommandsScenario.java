@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MillraceOnly("Kafka has no such commands")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("object-store")
 @Weight(2)
 class StorageCommandsScenario {
 

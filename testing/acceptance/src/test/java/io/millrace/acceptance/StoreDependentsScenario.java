@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What relies on the object store of a cluster: a read-only cluster, a mirror, and the last node of a quorum.
 @Tag("nightly")
+@Tag("object-store")
 @MillraceOnly("Kafka has no restore")
 @Weight(3)
 class StoreDependentsScenario {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Nodes and stores that are killed, missing or set up wrongly cost no record, and the log says what is wrong.
 @MillraceOnly("Kafka needs a plugin for an object store")
 @Tag("full")
+@Tag("object-store")
 @Weight(3)
 class StoreFaultsScenario {
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// while a member and the coordinator are killed.
 @MillraceOnly("the tests start Kafka only as a single node")
 @Tag("full")
+@Tag("clients")
 @Weight(4)
 class StreamsGroupScenario {
 

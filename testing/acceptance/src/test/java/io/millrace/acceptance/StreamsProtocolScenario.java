@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The requests of streams groups, one by one.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("protocol")
 class StreamsProtocolScenario {
 
     @Test

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// killed.
 @MillraceOnly("the tests start Kafka only as a single node")
 @Tag("full")
+@Tag("clients")
 @Weight(4)
 class StreamsScenario {
 

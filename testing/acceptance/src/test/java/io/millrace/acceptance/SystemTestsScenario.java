@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,32 +26,65 @@ class SystemTestsScenario {
             Path.of("../system-tests").toAbsolutePath().normalize();
     private static final Duration TIMEOUT = Duration.ofMinutes(25);
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "power-cut --cycles 10",
-                "full-disk",
-                "broken-disk",
-                "wrong-clock",
-                "resize",
-                "busy-cluster",
-                "soak --minutes 16",
-                "cluster-faults --rounds 5"
-            })
-    void theScriptPasses(String command) {
-        run(List.of(command.split(" ", -1)));
+    @Test
+    @Tag("power-cut")
+    void acknowledgedRecordsSurvivePowerCuts() {
+        run("power-cut", "--cycles", "10");
+    }
+
+    @Test
+    @Tag("full-disk")
+    void aFullDiskStopsOnlyProducers() {
+        run("full-disk");
+    }
+
+    @Test
+    @Tag("broken-disk")
+    void aBrokenDiskAcknowledgesNothing() {
+        run("broken-disk");
+    }
+
+    @Test
+    @Tag("wrong-clock")
+    void aWrongClockDeletesNothing() {
+        run("wrong-clock");
+    }
+
+    @Test
+    @Tag("resize")
+    void nodesJoinAndLeaveUnderLoad() {
+        run("resize");
+    }
+
+    @Test
+    @Tag("busy-cluster")
+    void aBusyClusterBalancesItself() {
+        run("busy-cluster");
+    }
+
+    @Test
+    @Tag("soak")
+    void nothingLeaksUnderTrafficAndFaults() {
+        run("soak", "--minutes", "16");
+    }
+
+    @Test
+    @Tag("cluster-faults")
+    void noFaultOfAClusterLosesARecord() {
+        run("cluster-faults", "--rounds", "5");
     }
 
     /// [RollingUpgradeScenario] upgrades the previous release.
     @ParameterizedTest
+    @Tag("rolling-upgrade")
     @ValueSource(strings = {"9677a8e", "1c087a8", "a18a764"})
     void aClusterOfAReleaseIsUpgraded(String release) {
-        run(List.of("rolling-upgrade", Releases.distribution(release).toString(), "--once"));
+        run("rolling-upgrade", Releases.distribution(release).toString(), "--once");
     }
 
-    private static void run(List<String> words) {
-        var command = new ArrayList<>(words);
-        command.set(0, SCRIPTS.resolve(words.getFirst()).toString());
+    private static void run(String... words) {
+        var command = new ArrayList<>(List.of(words));
+        command.set(0, SCRIPTS.resolve(words[0]).toString());
         var environment = Map.of("JAVA_HOME", System.getProperty("java.home"));
         try (var script = ChildProcess.start(String.join(" ", words), SCRIPTS, command, environment)) {
             assertEquals(0, script.awaitExit(TIMEOUT), script::transcript);

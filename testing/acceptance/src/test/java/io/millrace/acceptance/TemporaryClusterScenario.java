@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `millrace dev --temporary --json`, as the test of a program in another language runs it.
 @Tag("full")
+@Tag("cluster")
 class TemporaryClusterScenario {
 
     @ParameterizedTest

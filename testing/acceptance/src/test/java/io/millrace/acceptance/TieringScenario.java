@@ -36,6 +36,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One node with a bucket: every reader gets the same records from the store as from the disk.
+@Tag("full")
+@Tag("object-store")
 @MillraceOnly("Kafka needs a plugin for an object store")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Weight(2)
@@ -130,7 +132,6 @@ class TieringScenario {
     }
 
     @Test
-    @Tag("full")
     void aShareGroupGetsEachRecordOfBothTiers() {
         TestTopics.setGroupConfig(node, "workers", "share.auto.offset.reset", "earliest");
         var values = Millrace.run(
@@ -148,7 +149,6 @@ class TieringScenario {
     }
 
     @Test
-    @Tag("full")
     void abortedRecordsInTheStoreStayHidden() {
         var topic = topic(Map.of());
         try (var producer = topic.producer(Map.of("transactional.id", topic.name()))) {
@@ -170,7 +170,6 @@ class TieringScenario {
     }
 
     @Test
-    @Tag("full")
     void tieringIsSwitchedOnAndOffAndOnAgain() {
         var topic = topic(Map.of("remote.storage.enable", "false")).produce(RECORDS);
         assertEquals(-1, topic.offset(OffsetSpec.latestTiered()));
@@ -190,7 +189,6 @@ class TieringScenario {
     }
 
     @Test
-    @Tag("full")
     void recordsInTheStoreAreDeletedOnRequestAfterConsumptionAndWithTheirTopic() {
         var topic = topic(Map.of()).produce(RECORDS).awaitTiered(200);
         get(admin.deleteRecords(Map.of(topic.partition(), RecordsToDelete.beforeOffset(57)))
@@ -212,7 +210,6 @@ class TieringScenario {
     }
 
     @Test
-    @Tag("full")
     void aCompactedTopicIsCompactedInTheStore() {
         var topic = topic(Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0"));
         topic.produce(RECORDS).awaitTiered(200);

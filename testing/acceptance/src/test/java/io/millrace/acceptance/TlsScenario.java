@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kafka clients use a listener with TLS, and its certificate is renewed while they do.
 @MillraceOnly("the settings file is for one process without a controller listener")
 @Tag("full")
+@Tag("security")
 class TlsScenario {
 
     private static final int RECORDS = 2_000;

@@ -38,6 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -45,6 +46,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Checks the error codes for invalid, unknown and existing topics when they are created, changed, described or
 /// deleted.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TopicErrorsScenario {

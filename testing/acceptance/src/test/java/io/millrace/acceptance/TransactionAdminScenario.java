@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Tests listing, describing, fencing and aborting transactions with the admin client.
 @ExtendWith(SharedBroker.class)
 @Tag("full")
+@Tag("protocol")
 class TransactionAdminScenario {
 
     @Test

@@ -3,12 +3,15 @@ package io.millrace.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Checks the responses to a transactional producer whose requests are late, repeated or out of order, after a
 /// timeout, and when another instance takes over.
+@Tag("full")
+@Tag("protocol")
 @ExtendWith(SharedBroker.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransactionErrorsScenario {

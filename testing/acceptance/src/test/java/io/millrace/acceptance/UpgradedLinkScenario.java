@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// A link into a cluster of an earlier release, which has counted producer ids from 0 as Kafka does.
 @Tag("full")
+@Tag("links")
 @MillraceOnly("Kafka has no links")
 class UpgradedLinkScenario {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Consumers of a view in a cluster: one reads from the leader, and one from a follower in its rack.
 @MillraceOnly("Kafka has no views")
 @Tag("full")
+@Tag("protocol")
 @Weight(3)
 class ViewClusterScenario {
 

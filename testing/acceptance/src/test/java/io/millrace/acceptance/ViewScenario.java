@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no views")
 @Tag("full")
+@Tag("protocol")
 class ViewScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Stages each cause that `millrace why` names with real clients, and runs the command that it suggests.
 @MillraceOnly("Kafka has no such command")
 @Tag("full")
+@Tag("commands")
 @Weight(2)
 class WhyScenario {
 

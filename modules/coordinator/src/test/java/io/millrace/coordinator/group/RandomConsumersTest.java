@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members of a consumer group join, leave, pause, lose responses, restart and change their subscriptions, some
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /// - the next coordinator describes the group in the same way.
 ///
 /// And when all clients follow the protocol, every partition has an owner within a few rounds (G4).
+@Tag("seeds")
 class RandomConsumersTest {
 
     private static final int RUNS = Seeds.count(300);

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Several clients send random requests, time advances in random steps, and coordinators fail over.
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// And in the end, when all clients follow the protocol: the group is stable and every partition has an owner
 /// (G4), and when all have left, the group has no members.
+@Tag("seeds")
 class RandomGroupsTest {
 
     private static final int RUNS = Seeds.count(150);

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Balances random clusters, a few moves at a time as the controller does, until no move is left.
+@Tag("seeds")
 final class BalanceConvergenceTest {
 
     private static final int CLUSTERS = Seeds.count(300);

@@ -2,11 +2,13 @@ package io.millrace.metadata.controller;
 
 import io.millrace.model.Seeds;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Simulates clusters of one to seven nodes for thousands of random steps; see [SimulatedCluster].
 ///
 /// `-Dmetadata.seed=4711` repeats one run, `-Dmetadata.lives=10000` sets the number of runs.
+@Tag("seeds")
 class ClusterSimulationTest {
 
     private static final int STEPS = 2_000;

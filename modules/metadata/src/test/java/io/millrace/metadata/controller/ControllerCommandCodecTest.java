@@ -135,9 +135,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Encodes and decodes every command and response, and decodes random bytes.
+@Tag("seeds")
 class ControllerCommandCodecTest {
 
     private static final Uuid ID = new Uuid(0x0102030405060708L, -2);

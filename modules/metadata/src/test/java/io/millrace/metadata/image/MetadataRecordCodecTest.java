@@ -56,9 +56,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the encoding of every record with stored bytes, and decodes random bytes.
+@Tag("seeds")
 class MetadataRecordCodecTest {
 
     private static final String RELEASE_TO_START =

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the verdicts on random changes with what the validator says about documents. `-Dsim.seed=` repeats a
 /// seed, and `-Dsim.seeds=` runs more.
+@Tag("seeds")
 class CompatibilityPropertyTest {
 
     private static final List<JsonValue> DOCUMENTS = IntStream.range(0, 250)

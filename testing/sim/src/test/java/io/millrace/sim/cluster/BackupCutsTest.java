@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What running nodes keep in the store, and what they delete, for the cuts of backups.
+@Tag("full")
 class BackupCutsTest {
 
     private TieredCluster cluster = new TieredCluster();

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.NodeState;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Other nodes lead the partitions of a node that cannot write to its disk within three seconds, also if that
 /// node is the controller. What only this node has stays with it if it can still read.
+@Tag("full")
 class BrokenDiskTest {
 
     private static final int SEEDS = 8;

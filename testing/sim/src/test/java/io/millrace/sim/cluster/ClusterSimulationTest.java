@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.millrace.model.Seeds;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.command.SeedSearch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the cluster simulation for many seeds. One seed in a hundred runs twice, and must give the same run.
 ///
 /// `-Dsim.seeds=` sets the number of seeds in each part; `-Dsim.seed=` runs one seed and prints its events.
+@Tag("seeds")
 class ClusterSimulationTest {
 
     private static final int DEFAULT_SEEDS = 50;
@@ -24,8 +26,8 @@ class ClusterSimulationTest {
             if (part == 0) new ClusterSimulation(given, System.out::println).run();
             return;
         }
-        int seeds = Seeds.count(DEFAULT_SEEDS);
-        for (long seed = 1 + (long) part * seeds; seed <= (part + 1L) * seeds; seed++) {
+        for (long number : Seeds.range(DEFAULT_SEEDS)) {
+            long seed = (long) part * Seeds.count(DEFAULT_SEEDS) + number;
             try {
                 SeedSearch.runSeed(ClusterScenario.FIXED, seed);
             } catch (InvariantViolation e) {

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What keeps objects in the store after the cluster has retired them: a missing object, or a history of backups.
+@Tag("full")
 class HeldDeletionTest {
 
     private static final int HISTORY_MS = 8_000;

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A request to the store that never succeeds does not hold up other work, and is not repeated without end.
+@Tag("full")
 class LastingStoreFailureTest {
 
     private final TieredCluster cluster = new TieredCluster();

@@ -2,9 +2,11 @@ package io.millrace.sim.cluster;
 
 import io.millrace.model.NodeRoles;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Simulated clusters with dedicated controllers and brokers.
+@Tag("full")
 class RolesSimulationTest {
 
     @Test

@@ -14,9 +14,11 @@ import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Forwarding, promotion and failover.
+@Tag("full")
 class CutoverTest {
 
     private final TestSites sites = new TestSites(1);

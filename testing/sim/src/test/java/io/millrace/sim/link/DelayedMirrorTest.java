@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Delayed records are delivered once, by the side that is writable when they are due.
+@Tag("full")
 class DelayedMirrorTest {
 
     private final TestSites sites = new TestSites(1);

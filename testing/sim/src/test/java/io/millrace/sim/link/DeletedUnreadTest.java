@@ -16,9 +16,11 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The records that groups lose in one simulated cluster.
+@Tag("full")
 class DeletedUnreadTest {
     private static final int MONITOR_ROUND_MS = 6_000;
 

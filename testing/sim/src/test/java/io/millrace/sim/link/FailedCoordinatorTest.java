@@ -9,9 +9,11 @@ import io.millrace.sim.cluster.TestSites;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node answers ListGroups without an error although one of its coordinators has failed.
+@Tag("full")
 class FailedCoordinatorTest {
 
     private final TestSites sites = new TestSites(1);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// When the first member of a group may join at the mirrors.
+@Tag("full")
 class GroupGateTest {
 
     private final TestSites sites = new TestSites(1);

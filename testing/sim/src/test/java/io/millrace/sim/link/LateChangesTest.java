@@ -12,9 +12,11 @@ import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What appears or changes after a link was created, and what a check says about it.
+@Tag("full")
 class LateChangesTest {
 
     private static final String[] SHORT_TOMBSTONES = {

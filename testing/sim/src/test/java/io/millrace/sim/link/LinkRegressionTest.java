@@ -8,9 +8,11 @@ import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The defects that [LinkSimulation] has detected, each with the fewest steps.
+@Tag("full")
 class LinkRegressionTest {
 
     private final TestSites sites = new TestSites(1);

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What follows a source that is well.
+@Tag("full")
 class MirroringTest {
 
     private final TestSites sites = new TestSites(1);

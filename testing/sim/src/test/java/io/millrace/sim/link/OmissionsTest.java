@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a link leaves behind shows in its status and in its check.
+@Tag("full")
 class OmissionsTest {
     private final TestSites sites = new TestSites(1);
     private final TestSite source = sites.start(1);

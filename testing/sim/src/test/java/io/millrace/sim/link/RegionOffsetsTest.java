@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The offsets of a group that reads topic `t` of region a, there or as `a.t` in another region.
+@Tag("full")
 class RegionOffsetsTest {
 
     private final TestSites sites = new TestSites(1);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Links in both directions, in rings and in chains.
+@Tag("full")
 class RegionsTest {
 
     private final TestSites sites = new TestSites(1);

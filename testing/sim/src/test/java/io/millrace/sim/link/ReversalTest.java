@@ -9,9 +9,11 @@ import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The way back after a promotion or failover.
+@Tag("full")
 class ReversalTest {
 
     private final TestSites sites = new TestSites(1);

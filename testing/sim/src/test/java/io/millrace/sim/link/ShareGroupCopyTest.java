@@ -16,9 +16,11 @@ import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The copied state of a share group whose member works at the source.
+@Tag("full")
 class ShareGroupCopyTest {
 
     private final TestSites sites = new TestSites(1);

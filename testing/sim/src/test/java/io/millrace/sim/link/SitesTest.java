@@ -15,9 +15,11 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Several clusters in one simulation, without links.
+@Tag("full")
 class SitesTest {
 
     private final TestSites sites = new TestSites(1);

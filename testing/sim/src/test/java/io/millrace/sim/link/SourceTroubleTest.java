@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A source that loses or deletes records stops a mirror, which keeps what it has.
+@Tag("full")
 class SourceTroubleTest {
 
     private final TestSites sites = new TestSites(1);

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.cluster.TestSites;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A mirror has the splits of its source.
+@Tag("full")
 class SplitMirrorTest {
 
     private final TestSites sites = new TestSites(1);

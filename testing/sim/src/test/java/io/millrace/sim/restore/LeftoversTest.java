@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What becomes of the objects that a cluster has written after the backup that is restored.
+@Tag("full")
 class LeftoversTest {
 
     private static final String TOPIC = "orders";

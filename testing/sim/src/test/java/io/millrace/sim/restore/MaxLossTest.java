@@ -10,10 +10,12 @@ import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The loss of all disks costs at most the records of `object.store.max.loss.ms`.
+@Tag("full")
 class MaxLossTest {
 
     private static final String TOPIC = "ticks";

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that [io.millrace.sim.cluster.ClusterSimulation] must detect. Many are bugs that other systems had.
 @Tag("nightly")
+@Tag("mutations")
 class ClusterMutationTest {
 
     static List<Mutation> clusterMutations() {

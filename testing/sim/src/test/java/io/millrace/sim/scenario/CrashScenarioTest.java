@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.millrace.model.Seeds;
 import io.millrace.sim.InvariantViolation;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CrashScenarioTest {
 
     @Test
+    @Tag("seeds")
     void durableRecordsSurvive() {
         Scenario.CRASHES.runSeeds(10_000);
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while clients write delayed records.
 @Tag("nightly")
+@Tag("mutations")
 class DelayMutationTest {
 
     static List<Mutation> mutations() {

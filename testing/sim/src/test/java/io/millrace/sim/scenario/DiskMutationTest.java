@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the cluster simulation has to detect when nodes have two disks.
 @Tag("nightly")
+@Tag("mutations")
 class DiskMutationTest {
 
     static List<Mutation> diskMutations() {

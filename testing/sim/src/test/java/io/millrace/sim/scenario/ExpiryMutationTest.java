@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while everything expires within seconds.
 @Tag("nightly")
+@Tag("mutations")
 class ExpiryMutationTest {
 
     static List<Mutation> mutations() {

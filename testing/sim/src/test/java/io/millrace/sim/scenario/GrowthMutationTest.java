@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations of the balancing that the simulation of a growing cluster must detect.
 @Tag("nightly")
+@Tag("mutations")
 class GrowthMutationTest {
 
     static List<Mutation> mutations() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations of links that the simulation of two clusters must detect.
 @Tag("nightly")
+@Tag("mutations")
 class LinkMutationTest {
 
     static List<Mutation> mutations() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests the scenarios themselves: they must detect every one of these mutations of the product.
 @Tag("nightly")
+@Tag("mutations")
 class MutationTest {
 
     static List<Mutation> crashMutations() {

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while naive workers process a queue.
 @Tag("nightly")
+@Tag("mutations")
 class QueueMutationTest {
     static List<Mutation> mutations() {
         return List.of(

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that the simulation in which partitions move detects defects in that; see [ClusterMutationTest].
 @Tag("nightly")
+@Tag("mutations")
 class ReassignmentMutationTest {
 
     static List<Mutation> reassignmentMutations() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while nodes are cordoned, replaced and removed.
 @Tag("nightly")
+@Tag("mutations")
 class RemovalMutationTest {
 
     static List<Mutation> mutations() {

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation of restores must detect.
 @Tag("nightly")
+@Tag("mutations")
 class RestoreMutationTest {
 
     static List<Mutation> mutations() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation of restored disks must detect.
 @Tag("nightly")
+@Tag("mutations")
 class RollbackMutationTest {
 
     static List<Mutation> mutations() {

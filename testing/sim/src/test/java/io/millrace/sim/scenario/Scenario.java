@@ -149,17 +149,17 @@ enum Scenario {
     /// @throws InvariantViolation when an invariant does not hold
     abstract void run(long seed, @Nullable Consumer<String> trace);
 
-    /// Runs the seeds from 1 to [Seeds#count] of `defaultCount`. `-Dsim.seed=` runs one seed with its trace.
+    /// Runs [Seeds#range] of `defaultCount`. `-Dsim.seed=` runs one seed with its trace.
     void runSeeds(int defaultCount) {
         var given = Long.getLong("sim.seed");
         if (given != null) {
             run(given, System.out::println);
             return;
         }
-        int seeds = Seeds.count(defaultCount);
+        var seeds = Seeds.range(defaultCount);
         long startNs = System.nanoTime();
-        for (long seed = 1; seed <= seeds; seed++) runOne(seed);
-        System.out.printf("%s: %d seeds in %d ms%n", this, seeds, (System.nanoTime() - startNs) / 1_000_000);
+        for (long seed : seeds) runOne(seed);
+        System.out.printf("%s: %d seeds in %d ms%n", this, seeds.length, (System.nanoTime() - startNs) / 1_000_000);
     }
 
     private void runOne(long seed) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while share groups process records.
 @Tag("nightly")
+@Tag("mutations")
 class ShareGroupMutationTest {
 
     static List<Mutation> mutations() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while a node is sick.
 @Tag("nightly")
+@Tag("mutations")
 class SicknessMutationTest {
 
     static List<Mutation> mutations() {

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A topic grows in key order under faults.
+@Tag("full")
 class SplitScenarioTest {
 
     private static final int DEFAULT_SEEDS = 100;
@@ -48,11 +49,13 @@ class SplitScenarioTest {
     }
 
     @Test
+    @Tag("seeds")
     void everyKeyStaysInOrder() {
         Scenario.SPLITS.runSeeds(DEFAULT_SEEDS);
     }
 
     @Tag("nightly")
+    @Tag("mutations")
     @ParameterizedTest
     @MethodSource("mutations")
     void theMutationIsDetected(Mutation mutation) throws Exception {

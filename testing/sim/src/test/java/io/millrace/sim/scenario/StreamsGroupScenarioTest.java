@@ -8,11 +8,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A streams group processes the records of a simulated cluster, while nodes and members fail.
+@Tag("full")
 class StreamsGroupScenarioTest {
 
     private static final int DEFAULT_SEEDS = 6;
 
     @Test
+    @Tag("seeds")
     void everyInvariantHoldsForStreamsGroups() {
         Scenario.STREAMS.runSeeds(DEFAULT_SEEDS);
     }
@@ -27,6 +29,7 @@ class StreamsGroupScenarioTest {
     }
 
     @Tag("nightly")
+    @Tag("mutations")
     @ParameterizedTest
     @MethodSource("mutations")
     void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {

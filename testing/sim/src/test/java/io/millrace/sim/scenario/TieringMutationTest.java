@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while all topics are tiered.
 @Tag("nightly")
+@Tag("mutations")
 class TieringMutationTest {
 
     static List<Mutation> mutations() {

@@ -34,9 +34,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Examples of share groups, whose members share partitions.
+@Tag("seeds")
 class ShareGroupTest {
 
     private static final GroupCommand.Client CLIENT = new GroupCommand.Client("app", "/10.0.0.1");

@@ -16,12 +16,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Both directions of a bridge under failed sends, confirms out of order, and restarts of either side and the
 /// bridge.
+@Tag("seeds")
 class FlowFaultsTest {
 
     private static final Place TOPIC = new Place("millrace", "orders");
