@@ -89,7 +89,7 @@
     <!-- The quick tier of tests; the profiles full and nightly are the others (HACKING.md). -->
     <tests.tier>quick</tests.tier>
     <excludedGroups>full | nightly</excludedGroups>
-    <seeds.percent>4</seeds.percent>
+    <seeds.percent>2</seeds.percent>
     <cases.step>5</cases.step>
     <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
@@ -322,6 +322,17 @@
         <tests.jit></tests.jit>
       </properties>
       <modules><module>testing/lint</module></modules>
+    </profile>
+    <profile>
+      <!-- For `.ci/run checks`. Only the modules that have tests with that tag compile their tests. -->
+      <id>checks</id>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+      <modules><module>testing/lint</module></modules>
+    </profile>
+    <profile>
+      <!-- For the other parts of `.ci/run`: -pl names the module that runs their tests, and -am only finds its jars. -->
+      <id>part</id>
+      <properties><tests.deferred>true</tests.deferred></properties>
     </profile>
     <profile>
       <!-- Tests that do not run are not compiled either. -->

@@ -132,6 +132,7 @@
   </build>
 
   <profiles>
+    <profile><id>checks</id><properties><maven.test.skip>false</maven.test.skip></properties></profile>
     <profile>
       <!-- Only for the build order: tests of this and later modules measure waits, so they need an idle machine. -->
       <id>nightly</id>

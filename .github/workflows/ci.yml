@@ -21,16 +21,38 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  parts:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
-    # .ci/run installs Debian's packages, and tests create namespaces and mount file systems.
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    env:
+      TIER: ${{ inputs.tier || (github.event_name == 'schedule' && 'nightly') || 'full' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: |
+          names=$(.ci/run list "$TIER" | jq --raw-input --null-input --compact-output '[inputs]')
+          echo "names=$names" >>"$GITHUB_OUTPUT"
+
+  part:
+    name: ${{ matrix.part }}
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    # .ci/install installs Debian's packages, and tests create namespaces and mount file systems.
     container:
       image: debian:12
       options: --init --privileged --shm-size=1g --volume /tmp
     env:
       LANG: C.UTF-8
-      TIER: ${{ inputs.tier || (github.event_name == 'schedule' && 'nightly') || 'full' }}
+      PART: ${{ matrix.part }}
     steps:
       - name: Install what the bare image lacks
         run: |
@@ -54,11 +76,20 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run "$TIER"
+      - run: .ci/run "$PART"
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
+          name: reports-${{ matrix.part }}
+          include-hidden-files: true
           path: |
-            target/*.log
+            .ci/results/*.log
             **/target/*-reports
+
+  # One check for the protection of a branch, whatever the parts are.
+  test:
+    if: always()
+    needs: part
+    runs-on: ubuntu-24.04
+    steps:
+      - run: test "${{ needs.part.result }}" = success

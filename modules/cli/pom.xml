@@ -43,4 +43,7 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile><id>checks</id><properties><maven.test.skip>false</maven.test.skip></properties></profile>
+  </profiles>
 </project>

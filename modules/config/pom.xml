@@ -63,4 +63,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile><id>checks</id><properties><maven.test.skip>false</maven.test.skip></properties></profile>
+  </profiles>
 </project>

@@ -10,9 +10,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>lint</artifactId>
-  <description>Checks the sources of all modules with Error Prone, NullAway and the formatter.</description>
+  <description>Checks the sources of all modules with linters and the formatter, and that CI runs every test.</description>
   <properties>
     <tests.deferred>false</tests.deferred>
+    <!-- Whether only the files that have changed are checked. -->
+    <lint.changed>false</lint.changed>
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <argLine>
@@ -82,6 +84,7 @@
           <enableAssertions>false</enableAssertions>
           <!-- The class path is also that of the compiler, which needs it as a list of jars. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
+          <systemPropertyVariables><lint.changed>${lint.changed}</lint.changed></systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -90,4 +93,14 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>checks</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+        <lint.changed>true</lint.changed>
+        <tests.jit.long>${tests.jit}</tests.jit.long>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -18,7 +18,7 @@ ADDRESS = NETWORK + "1"
 PORT = 6443
 URL = "https://%s:%d" % (ADDRESS, PORT)
 
-# where .ci/run installs the programs
+# where .ci/install installs the programs
 CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache"), "millrace")
 os.environ["PATH"] += ":%s:%s" % (CACHE / "kubernetes/bin", CACHE / "s3-servers/bin")
 

@@ -5,7 +5,7 @@
 /// distribution.
 ///
 /// - **Responsible for** compiling the product's modules, packing their jars, collecting the libraries.
-/// - **Not responsible for** tests, lint and null checks, the tarball: `mvn verify` does those.
+/// - **Not responsible for** tests, lint and null checks, the tarball: the Maven build does those.
 @NullMarked
 package io.millrace.dist;
 

@@ -9,10 +9,10 @@ import com.palantir.javaformat.java.ImportOrderer;
 import com.palantir.javaformat.java.JavaFormatterOptions;
 import com.palantir.javaformat.java.JavaFormatterOptions.Style;
 import com.palantir.javaformat.java.RemoveUnusedImports;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that `mvn spotless:apply` would change nothing.
@@ -22,9 +22,10 @@ class FormatTest {
             JavaFormatterOptions.builder().style(Style.PALANTIR).build());
 
     @Test
-    void allModulesAreFormatted() throws IOException, FormatterException {
+    @Tag("checks")
+    void theSourcesAreFormatted() throws Exception {
         var unformatted = new ArrayList<String>();
-        for (var file : Sources.all()) {
+        for (var file : Sources.withSuffix(".java", Sources.checked())) {
             var text = Files.readString(file);
             if (!format(text).equals(text)) unformatted.add(Sources.name(file));
         }

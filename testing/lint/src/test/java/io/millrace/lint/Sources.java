@@ -1,53 +1,67 @@
 package io.millrace.lint;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/// Finds the Java files of this checkout.
+/// Finds the files of this checkout that git does not ignore. All lists are sorted.
 final class Sources {
 
-    private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+    static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+
+    /// Set by the profile `checks`.
+    static final boolean ONLY_CHANGED = Boolean.getBoolean("lint.changed");
 
     private Sources() {}
 
-    /// All files, also the programs that run from their source file; sorted.
-    static List<Path> all() throws IOException {
-        var files = new TreeSet<Path>();
-        for (var top : List.of("modules", "testing", "dist", "testkit", "bench", "examples")) {
-            Files.walkFileTree(CHECKOUT.resolve(top), new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                    // other modules are being built meanwhile, and delete files there
-                    return folder.endsWith("target") ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-                }
+    /// The files that the linters check in this run.
+    static List<Path> checked() throws IOException, InterruptedException {
+        return ONLY_CHANGED ? changed(CHECKOUT) : all();
+    }
 
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    if (file.toString().endsWith(".java")) files.add(file);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-        }
-        return List.copyOf(files);
+    static List<Path> all() throws IOException, InterruptedException {
+        return existing(CHECKOUT, Program.git(CHECKOUT, "ls-files -z --cached --others --exclude-standard"));
+    }
+
+    /// The files that the last commit has changed, and the files that have changed since.
+    static List<Path> changed(Path checkout) throws IOException, InterruptedException {
+        var commits = Program.git(checkout, "rev-list --first-parent --max-count=2 HEAD");
+        return existing(
+                checkout,
+                Program.git(
+                                checkout,
+                                "diff -z --name-only "
+                                        + commits.lines().toList().getLast())
+                        + Program.git(checkout, "ls-files -z --others --exclude-standard"));
+    }
+
+    private static List<Path> existing(Path checkout, String names) {
+        return Stream.of(names.split("\0", -1))
+                .map(checkout::resolve)
+                .filter(Files::isRegularFile)
+                .sorted()
+                .distinct()
+                .toList();
     }
 
     /// The files that Maven compiles, of the product and of the tests. Of the comments of a package, which may have
     /// one among its tests too, only the first is included.
-    static List<Path> compiled() throws IOException {
+    static List<Path> compiled(List<Path> candidates) {
         var files = new ArrayList<Path>();
         var names = new TreeSet<String>();
-        for (var file : all()) {
+        for (var file : withSuffix(".java", candidates)) {
             var parts = name(file).split("/src/(main|test)/java/", 2);
             if (parts.length == 2 && (names.add(parts[1]) || !file.endsWith("package-info.java"))) files.add(file);
         }
         return files;
+    }
+
+    static List<Path> withSuffix(String suffix, List<Path> files) {
+        return files.stream().filter(file -> file.toString().endsWith(suffix)).toList();
     }
 
     /// The path of a file within the checkout.
