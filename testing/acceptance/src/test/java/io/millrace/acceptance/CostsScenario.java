@@ -5,13 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.cli.CliRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands and routes say what a change costs.
 @Tag("full")
@@ -82,6 +89,50 @@ class CostsScenario {
                         "loss: group @.g: 4 unread records in @ will be deleted: older than 7d",
                         "setting: topic @: retention.ms unlimited -> 7d (the default)"),
                 costs("config unset retention.ms --topic @").lines().limit(3).toList());
+    }
+
+    @Test
+    @Tag("full")
+    void aPersonAtAShellIsAskedBeforeALoss(@TempDir Path directory) {
+        var said = typeAndRefuse(directory, "$M config unset retention.ms --topic $T", 1);
+
+        assertTrue(said.contains("Accept this loss?"), said);
+        assertEquals("-1", api.get("topics/" + topic).at("/config/retention.ms").asText());
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sh -c '$M config unset retention.ms --topic $T || exit'",
+                "exec $M apply -f shorter.yaml",
+                "$M config unset retention.ms --topic $T --json",
+                "$M group reset-offsets $T.g --to latest --execute"
+            })
+    void aScriptWithATerminalIsToldTheLossesAndGoesOn(String line, @TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("shorter.yaml"),
+                "topics: [{name: %s, config: {retention.ms: 86400000}}]".formatted(topic));
+
+        var said = typeAndRefuse(directory, line, 0);
+
+        assertTrue(said.contains("loss: group " + topic) && !said.contains("[y/N]"), said);
+    }
+
+    /// Types a line and then "no" at an interactive shell on a pseudo-terminal. Returns what the terminal shows.
+    ///
+    /// @param line `$M` is the program, and `$T` the topic
+    private String typeAndRefuse(Path directory, String line, int exitCode) {
+        var environment = new HashMap<>(new Millrace().environment());
+        environment.putAll(Map.of("M", Millrace.launcher().toString(), "T", topic, "SHELL", "/bin/sh"));
+        environment.putAll(Map.of("MILLRACE_BOOTSTRAP", broker.bootstrap(), "HISTFILE", "/dev/null"));
+        environment.put("XDG_STATE_HOME", directory.toString());
+        var command = List.of("script", "-qec", "exec bash --norc --noediting -i", "/dev/null");
+        try (var terminal = ChildProcess.start("script", directory, command, environment)) {
+            terminal.writeLine(line + "; exit\nno");
+            assertEquals(exitCode, terminal.awaitExit(Await.DEFAULT_TIMEOUT), terminal::transcript);
+            return String.join("\n", terminal.lines());
+        }
     }
 
     @Test

@@ -106,16 +106,18 @@ public final class Apply extends AdminCommand {
         var costs = changes.costs();
         costs.lines().forEach(this::note);
         boolean needsConsent = costs.hasLoss() && !allowsLoss && !dryRun.isSet();
-        if (needsConsent && hasOwners && !confirmation.asks(context()))
+        var deletions = steps.subList(planned.additions(), steps.size());
+        // the question before deletions covers the losses too
+        boolean asks = deletions.isEmpty() ? confirmation.asksPerson(context()) : confirmation.asks(context());
+        if (needsConsent && hasOwners && !asks)
             throw CommandException.usage(
                     "the files cause a loss; nothing was changed",
                     "see the steps with --dry-run; if the loss is meant, add --allow-loss");
         if (!json) steps.forEach(step -> out().println(dryRun.isSet() ? "would " + step : step));
         plan.warnings().forEach(warning -> noteWithCommand("warning: " + warning));
         if (!dryRun.isSet()) {
-            var deletions = steps.subList(planned.additions(), steps.size());
             if (json) deletions.forEach(this::note);
-            if (!deletions.isEmpty() || (needsConsent && confirmation.asks(context())))
+            if (!deletions.isEmpty() || (needsConsent && asks))
                 confirmation.require(
                         context(),
                         deletions.isEmpty()

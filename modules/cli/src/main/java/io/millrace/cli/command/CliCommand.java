@@ -12,7 +12,7 @@ public abstract class CliCommand implements Callable<Integer> {
 
     private @Nullable CommandContext context;
 
-    /// Called once, before the command line is parsed.
+    /// Called before the command line is parsed.
     public final void setContext(CommandContext context) {
         this.context = context;
     }

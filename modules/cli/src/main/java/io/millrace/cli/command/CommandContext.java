@@ -17,6 +17,8 @@ import java.util.regex.Matcher;
 
 /// The environment in which a command runs: standard streams, environment variables, and whether the streams are
 /// terminals.
+///
+/// @param isTyped whether a person has typed the command at an interactive shell. A script may have a terminal too
 public record CommandContext(
         InputStream in,
         StandardOutput out,
@@ -24,7 +26,8 @@ public record CommandContext(
         Map<String, String> environment,
         String programName,
         boolean isInputTerminal,
-        boolean isOutputTerminal) {
+        boolean isOutputTerminal,
+        boolean isTyped) {
 
     private static final String PROGRAM = "millrace";
 
@@ -42,7 +45,8 @@ public record CommandContext(
                 System.getenv(),
                 System.getProperty("millrace.command", PROGRAM),
                 isTerminal(0),
-                isTerminal(1));
+                isTerminal(1),
+                isTerminal(0) && JobControl.isTypedCommand(Path.of("/proc")));
     }
 
     /// Uses the given streams, none of them a terminal, as in a script.
@@ -51,17 +55,22 @@ public record CommandContext(
     public static CommandContext of(
             InputStream in, OutputStream out, OutputStream err, Map<String, String> environment) {
         var errors = new PrintStream(err, true, StandardCharsets.UTF_8);
-        return new CommandContext(in, new StandardOutput(out), errors, environment, PROGRAM, false, false);
+        return new CommandContext(in, new StandardOutput(out), errors, environment, PROGRAM, false, false, false);
     }
 
     /// A copy in which the program is called `programName`, for example `bin/millrace`.
     public CommandContext withProgramName(String programName) {
-        return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal);
+        return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal, isTyped);
     }
 
-    /// A copy whose streams count as terminals.
+    /// A copy for a command that does not count as typed.
+    CommandContext inScript() {
+        return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal, false);
+    }
+
+    /// A copy for a command that counts as typed on a terminal.
     CommandContext onTerminal() {
-        return new CommandContext(in, out, err, environment, programName, true, true);
+        return new CommandContext(in, out, err, environment, programName, true, true, true);
     }
 
     /// Whether the user can be asked for confirmation: input and output are terminals.

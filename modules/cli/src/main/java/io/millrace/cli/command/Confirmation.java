@@ -28,9 +28,9 @@ public final class Confirmation {
                     "the cluster has changed since the question; nothing was changed", "repeat the command");
     }
 
-    /// For an operation that is harmless as a rule: only a terminal asks, and only before a loss.
+    /// For an operation that is harmless as a rule: only a person is asked, and only before a loss.
     public void askBeforeLoss(CommandContext context, Costs costs) throws CommandException, IOException {
-        if (costs.hasLoss() && context.canPrompt()) require(context, "Accept this loss?");
+        if (costs.hasLoss() && asksPerson(context)) require(context, "Accept this loss?");
     }
 
     /// Returns if the user confirms, by `--yes` or at the prompt; throws otherwise.
@@ -48,8 +48,13 @@ public final class Confirmation {
         }
     }
 
-    /// Whether a question would reach the user.
+    /// Whether [#require] would ask.
     public boolean asks(CommandContext context) {
         return !yes && context.canPrompt();
+    }
+
+    /// Whether a question would reach a person. A script with a terminal would wait for the answer for ever.
+    public boolean asksPerson(CommandContext context) {
+        return asks(context) && context.isTyped();
     }
 }

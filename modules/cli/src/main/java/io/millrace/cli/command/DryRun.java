@@ -23,9 +23,11 @@ public final class DryRun {
         return true;
     }
 
-    /// The same for a plan that may lose something.
+    /// The same for a plan that may lose something: a person is asked before a loss.
     public boolean run(AdminCommand command, Plan plan, Confirmation confirmation) throws Exception {
-        if (!check(command, plan, confirmation)) return false;
+        var costs = show(command, plan);
+        if (isSet) return false;
+        confirmation.askBeforeLoss(command.context(), costs);
         plan.runChecked(command.kafka());
         return true;
     }
@@ -41,13 +43,6 @@ public final class DryRun {
     /// Checks the plan, and returns whether to run it; in a dry run prints it.
     public boolean check(AdminCommand command, Plan plan) throws Exception {
         show(command, plan);
-        return !isSet;
-    }
-
-    /// The same for a plan that may lose something: a terminal asks before a loss.
-    public boolean check(AdminCommand command, Plan plan, Confirmation confirmation) throws Exception {
-        var costs = show(command, plan);
-        if (!isSet) confirmation.askBeforeLoss(command.context(), costs);
         return !isSet;
     }
 

@@ -1,7 +1,6 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
@@ -88,8 +87,10 @@ final class GroupResetOffsets extends SingleGroupCommand {
     @Mixin
     private final DryRun dryRun = new DryRun();
 
-    @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Has no effect: --execute is the confirmation.")
+    boolean yes;
 
     @Override
     public void validate() throws CommandException {
@@ -121,7 +122,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         }
         var plan = offsets.plan(moves);
         if (!execute && !dryRun.isSet()) noteCosts(plan);
-        else if (!dryRun.check(this, plan, confirmation)) return;
+        else if (!dryRun.check(this, plan)) return;
         var backup = execute ? OffsetBackups.saveThenRun(admin(), this, offsets, moves, plan) : null;
         printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup);
     }

@@ -27,13 +27,14 @@ class ConfirmationTest {
     }
 
     @Test
-    void onlyATerminalAsksAndOnlyBeforeALoss() throws Exception {
+    void onlyAPersonIsAskedAndOnlyBeforeALoss() throws Exception {
         var out = new ByteArrayOutputStream();
         var script = CommandContext.of(new ByteArrayInputStream(new byte[] {'n'}), out, out, Map.of());
         var loss = new Costs(List.of(new Cost(Cost.Kind.RECORDS, "topic a", "unknown", null)));
         var change = new Costs(List.of(new Cost(Cost.Kind.CHANGE, "topic a", "1 -> 2", null)));
 
         new Confirmation().askBeforeLoss(script, loss);
+        new Confirmation().askBeforeLoss(script.onTerminal().inScript(), loss);
         new Confirmation().askBeforeLoss(script.onTerminal(), change);
         assertThrows(CommandException.class, () -> new Confirmation().askBeforeLoss(script.onTerminal(), loss));
     }
