@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,6 +95,31 @@ class ApplyScenario {
         apply(exported.replace("password-env: PASSWORD_BILLING", "password-file: billing.txt"))
                 .exits(0);
         assertEquals(exported, broker.run("export"));
+    }
+
+    @Test
+    void aJsonExportHasTheValuesThatFollowADefaultButPinsOnlyEdits() throws IOException {
+        apply("{topics: [{name: orders}], queues: [{name: jobs, lock: 45s}, {name: audit, topic: orders}]}")
+                .exits(0);
+        var chosen = broker.run("export --only topics,queues");
+        var exported = broker.run("export --only topics,queues --json");
+        var tree = new ObjectMapper().readTree(exported);
+        assertEquals(1, tree.at("/topics/0/replicas").asInt(), exported);
+        var jobs = (ObjectNode) tree.at("/queues/1");
+        for (var field : "replicas retries backoff max-backoff order priority lock ttl delay keep-dead".split(" ", -1))
+            assertTrue(jobs.has(field), field);
+
+        assertEquals(UNCHANGED, apply(exported).exits(0).lines());
+        apply("{topics: [], queues: []}", "--prune", "--yes").exits(0);
+        apply(exported).exits(0);
+        assertEquals(chosen, broker.run("export --only topics,queues"));
+
+        jobs.put("retries", 9);
+        assertEquals(
+                List.of("change group jobs: share.delivery.count.limit=10", "applied 1 change"),
+                apply(tree.toString()).exits(0).lines());
+        var warning = apply(exported).exits(0).err();
+        assertTrue(warning.contains("retries of jobs stays 9"), warning);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.millrace.model.UserText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,6 +130,17 @@ final class ClusterFile {
     static Map<String, @Nullable Object> entry(@Nullable Object... namesAndValues) {
         var entry = Json.object(namesAndValues);
         entry.values().removeIf(value -> value == null || value.equals(Map.of()) || value.equals(List.of()));
+        return entry;
+    }
+
+    /// An entry with all fields, in which [Entry#DEFAULTS] repeats the fields that `chosen` lacks.
+    static Map<String, @Nullable Object> withDefaults(
+            Map<String, @Nullable Object> chosen, Map<String, @Nullable Object> all) {
+        var defaults = new LinkedHashMap<String, @Nullable Object>(all);
+        defaults.keySet().removeAll(chosen.keySet());
+        var entry = new LinkedHashMap<String, @Nullable Object>(all);
+        entry.putAll(chosen);
+        if (!defaults.isEmpty()) entry.put(Entry.DEFAULTS, defaults);
         return entry;
     }
 

@@ -32,9 +32,13 @@ final class Entry {
     /// More than a topic has settings. With aliases, a short file could otherwise stand for a huge tree.
     private static final int MAX_VALUES = 200;
 
+    /// The field that repeats the fields of an exported entry whose values nobody has chosen.
+    static final String DEFAULTS = "defaults";
+
     private final Path file;
     private final Node node;
     private final Map<String, NodeTuple> fields = new LinkedHashMap<>();
+    private final Map<String, String> unchosen = new TreeMap<>();
 
     Entry(Path file, Node node) throws CommandException {
         this.file = file;
@@ -57,6 +61,20 @@ final class Entry {
                     .orElse("the fields are " + String.join(", ", names));
             throw invalid(name, "there is no field %s here; %s".formatted(name, advice));
         }
+    }
+
+    /// Removes the field [#DEFAULTS], and the fields that still have the value that it names.
+    void removeDefaults() throws CommandException {
+        for (var exported : settings(DEFAULTS).entrySet())
+            if (exported.getValue().equals(text(exported.getKey())))
+                unchosen.put(exported.getKey(), exported.getValue());
+        fields.keySet().removeAll(unchosen.keySet());
+        fields.remove(DEFAULTS);
+    }
+
+    /// The fields that [#removeDefaults] has removed, with their values.
+    Map<String, String> unchosen() {
+        return unchosen;
     }
 
     boolean has(String field) {

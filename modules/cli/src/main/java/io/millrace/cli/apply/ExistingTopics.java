@@ -144,6 +144,10 @@ final class ExistingTopics {
         return new QueueQueries(kafka).definition(name);
     }
 
+    Optional<NewQueue> queueWithDefaults(String name) throws IOException, InterruptedException {
+        return new QueueQueries(kafka).definitionWithDefaults(name);
+    }
+
     /// Whether the user sees all links and groups.
     boolean seesCluster() throws IOException, InterruptedException {
         return PermissionCheck.missing(kafka, List.of(Permission.onCluster(Operation.DESCRIBE)))

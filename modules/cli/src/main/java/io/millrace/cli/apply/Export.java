@@ -21,7 +21,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export",
         description = "Print the topics, queues, views, schemas, users, ACLs and quotas as a YAML file for apply.",
-        footer = {"", "Example: millrace export > cluster.yaml", "JSON: the same tree, which apply reads too."})
+        footer = {
+            "",
+            "Example: millrace export > cluster.yaml",
+            "JSON: the same tree, which apply reads too. It also has the fields that follow a default,",
+            "  and repeats them in \"defaults\", so that apply leaves them out unless you edit them."
+        })
 public final class Export extends AdminCommand {
 
     @Option(
@@ -82,9 +87,9 @@ public final class Export extends AdminCommand {
 
     private List<?> entries(String list, Admin admin, Selection selection) throws Exception {
         return switch (list) {
-            case "topics" -> TopicEntry.export(topics(), selection);
+            case "topics" -> TopicEntry.export(topics(), selection, json);
             case "views" -> ViewEntry.export(topics(), selection);
-            case "queues" -> QueueEntry.export(topics(), selection);
+            case "queues" -> QueueEntry.export(topics(), selection, json);
             case "users" -> UserSection.export(kafka(), selection);
             case "acls" -> AclSection.export(kafka(), selection);
             case "quotas" -> QuotaSection.export(kafka(), selection);

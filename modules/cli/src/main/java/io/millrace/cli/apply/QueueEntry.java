@@ -64,6 +64,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     private static final String FOREVER = "forever";
 
     static QueueEntry of(Entry entry) throws CommandException {
+        entry.removeDefaults();
         entry.allow(FIELDS);
         var topic = TopicEntry.of(entry);
         for (var field : List.of("partitions", "keep-order", "replicas", "config", "ttl", "delay"))
@@ -137,7 +138,8 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         return config;
     }
 
-    static List<?> export(ExistingTopics existing, Selection selection) throws IOException, InterruptedException {
+    static List<?> export(ExistingTopics existing, Selection selection, boolean withDefaults)
+            throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
         for (var name : existing.shareGroups().keySet()) {
             if (!selection.includes(OwnedObject.queue(name))) continue;
@@ -149,24 +151,45 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
             for (var topic : existing.shareGroups().getOrDefault(name, List.of()))
                 if (!topic.equals(queue.topicName()))
                     selection.leaveOut("topic %s of queue %s".formatted(topic, name), "an entry has one topic");
-            var settings = queue.settings();
-            entries.add(ClusterFile.entry(
-                    "name", name,
-                    "topic", queue.topic(),
-                    "partitions", queue.partitions(),
-                    "replicas", queue.topic() == null ? existing.chosenReplicas(name) : null,
-                    "retries", settings.retries(),
-                    "backoff", time(settings.backoffMs()),
-                    "max-backoff", time(settings.maxBackoffMs()),
-                    "order", settings.order(),
-                    "priority", settings.priority(),
-                    "lock", time(settings.lockMs()),
-                    "ttl", time(settings.ttlMs()),
-                    "delay", time(settings.delayMs()),
-                    "keep-dead", time(settings.deadRetentionMs()),
-                    "config", queue.topic() == null ? exportedConfig(existing, name, selection) : null));
+            var entry = chosenFields(existing, queue);
+            var complete = withDefaults ? existing.queueWithDefaults(name).orElse(null) : null;
+            if (complete != null)
+                entry = ClusterFile.withDefaults(
+                        entry, fields(complete, queue.topic() == null ? existing.replicas(name) : null));
+            if (queue.topic() == null)
+                entry.putAll(ClusterFile.entry("config", exportedConfig(existing, name, selection)));
+            entries.add(entry);
         }
         return entries;
+    }
+
+    /// The fields whose values somebody has chosen in the cluster, without `config`.
+    Map<String, @Nullable Object> chosenFields(ExistingTopics existing) throws IOException, InterruptedException {
+        var found = existing.queue(queue.name());
+        return found.isPresent() ? chosenFields(existing, found.get()) : Map.of();
+    }
+
+    private static Map<String, @Nullable Object> chosenFields(ExistingTopics existing, NewQueue queue)
+            throws IOException, InterruptedException {
+        return fields(queue, queue.topic() == null ? existing.chosenReplicas(queue.name()) : null);
+    }
+
+    private static Map<String, @Nullable Object> fields(NewQueue queue, @Nullable Integer replicas) {
+        var settings = queue.settings();
+        return ClusterFile.entry(
+                "name", queue.name(),
+                "topic", queue.topic(),
+                "partitions", queue.partitions(),
+                "replicas", replicas,
+                "retries", settings.retries(),
+                "backoff", time(settings.backoffMs()),
+                "max-backoff", time(settings.maxBackoffMs()),
+                "order", settings.order(),
+                "priority", settings.priority(),
+                "lock", time(settings.lockMs()),
+                "ttl", time(settings.ttlMs()),
+                "delay", time(settings.delayMs()),
+                "keep-dead", time(settings.deadRetentionMs()));
     }
 
     private static Map<String, Object> exportedConfig(ExistingTopics existing, String topic, Selection selection)

@@ -107,16 +107,28 @@ record TopicEntry(
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    static List<?> export(ExistingTopics existing, Selection selection) throws IOException, InterruptedException {
+    static List<?> export(ExistingTopics existing, Selection selection, boolean withDefaults)
+            throws IOException, InterruptedException {
         var entries = new ArrayList<Object>();
-        for (var name : selection.topics(existing))
-            if (existing.view(name).isEmpty() && !existing.isOfQueue(name))
-                entries.add(ClusterFile.entry(
-                        "name", name,
-                        "partitions", existing.partitions(name),
-                        "replicas", existing.chosenReplicas(name),
-                        "config", export(selection.settings(OwnedObject.topic(name), existing.config(name)))));
+        for (var name : selection.topics(existing)) {
+            if (existing.view(name).isPresent() || existing.isOfQueue(name)) continue;
+            var entry = fields(existing, name, existing.chosenReplicas(name));
+            if (withDefaults) entry = ClusterFile.withDefaults(entry, fields(existing, name, existing.replicas(name)));
+            var config = export(selection.settings(OwnedObject.topic(name), existing.config(name)));
+            entry.putAll(ClusterFile.entry("config", config));
+            entries.add(entry);
+        }
         return entries;
+    }
+
+    private static Map<String, @Nullable Object> fields(
+            ExistingTopics existing, String name, @Nullable Integer replicas) {
+        return ClusterFile.entry("name", name, "partitions", existing.partitions(name), "replicas", replicas);
+    }
+
+    /// The fields whose values somebody has chosen in the cluster, without `config`.
+    Map<String, @Nullable Object> chosenFields(ExistingTopics existing) throws IOException, InterruptedException {
+        return existing.has(name) ? fields(existing, name, existing.chosenReplicas(name)) : Map.of();
     }
 
     static Map<String, Object> export(Map<String, String> config) {

@@ -42,6 +42,7 @@ final class TopicSection implements Section {
         this.files = files;
         var names = new HashMap<String, Entry>();
         for (var entry : files.entries("topics")) {
+            entry.removeDefaults();
             entry.allow(TopicEntry.FIELDS);
             topics.add(TopicEntry.of(entry));
             define(entry, names);
@@ -77,6 +78,7 @@ final class TopicSection implements Section {
         var existing = new ExistingTopics(kafka);
         state = existing;
         declare(changes.claims(), existing);
+        warnOfLaterChoices(changes, existing);
         for (var topic : topics)
             changes.add(
                     topic.entry(),
@@ -104,6 +106,24 @@ final class TopicSection implements Section {
         for (var queue : queues.values())
             if (!queue.hasOwnTopic())
                 changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, earlier, List.of()));
+    }
+
+    /// A field with its exported default changes nothing, which would surprise a user who has edited it back.
+    private void warnOfLaterChoices(Changes changes, ExistingTopics existing) throws IOException, InterruptedException {
+        for (var topic : topics)
+            if (!topic.entry().unchosen().isEmpty()) warnOfLaterChoices(changes, topic, topic.chosenFields(existing));
+        for (var queue : queues.values())
+            if (!queue.topic().entry().unchosen().isEmpty())
+                warnOfLaterChoices(changes, queue.topic(), queue.chosenFields(existing));
+    }
+
+    private static void warnOfLaterChoices(Changes changes, TopicEntry topic, Map<String, @Nullable Object> chosen) {
+        topic.entry().unchosen().forEach((field, value) -> {
+            var present = chosen.get(field);
+            if (present != null && !present.toString().equals(value))
+                changes.warn("%s of %s stays %s; to set it to %s, remove it from the entry's defaults"
+                        .formatted(field, topic.name(), present, value));
+        });
     }
 
     private void declare(Claims claims, ExistingTopics existing) throws Exception {

@@ -134,13 +134,24 @@ public final class QueueQueries {
     /// What would create a queue again, with its first topic. Empty if no queue of this name was created: a share
     /// group that only its workers have made has no definition.
     public Optional<NewQueue> definition(String name) throws IOException, InterruptedException {
+        return definition(name, false);
+    }
+
+    /// The same, also with the settings that follow a default.
+    public Optional<NewQueue> definitionWithDefaults(String name) throws IOException, InterruptedException {
+        return definition(name, true);
+    }
+
+    private Optional<NewQueue> definition(String name, boolean withDefaults) throws IOException, InterruptedException {
         var parts = QueueParts.find(kafka, name);
         parts.config().requireKnown(kafka);
         if (!parts.isConfigured() || parts.topics().isEmpty()) return Optional.empty();
         var topic = parts.topics().contains(name) ? name : parts.topics().getFirst();
         var config = topic.equals(name) ? parts.sourceOf(kafka, topic) : ResourceConfig.NONE;
-        var settings = QueueSettings.chosen(
-                parts.config(), config, DeadLetterTopic.find(kafka, parts).retentionMs());
+        var deadRetentionMs = DeadLetterTopic.find(kafka, parts).retentionMs();
+        var settings = withDefaults
+                ? QueueSettings.of(parts.config(), config, deadRetentionMs)
+                : QueueSettings.chosen(parts.config(), config, deadRetentionMs);
         if (!parts.hasMade(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
         var partitions = TopicMetadata.require(kafka, name).partitions();
         int replicas = partitions.getFirst().replicaNodes().size();
