@@ -9,6 +9,8 @@ package io.millrace.model;
 /// @param end   one past the last offset, never before `first`
 public record OffsetRange(long first, long end) {
 
+    public static final OffsetRange EMPTY = new OffsetRange(0, 0);
+
     public OffsetRange {
         if (first < 0) throw new IllegalArgumentException("first is negative: " + first);
         if (end < first) throw new IllegalArgumentException("end " + end + " is before first " + first);

@@ -147,6 +147,7 @@ final class Dormancy {
         var directory = context.logDirectories().of(partition.log());
         if (!partition.maintenance().finish(directory.scrubber())) return null;
         var summary = partition.log().idle().summarize(partition.tiers().isTiered());
+        slot.deletedOnRequest = partition.deletedOnRequest();
         var replica = new DormantReplica(
                 slot,
                 new DormantLog(directory, summary, true),

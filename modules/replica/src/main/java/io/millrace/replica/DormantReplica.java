@@ -147,6 +147,10 @@ public final class DormantReplica implements Replica {
                 summary().offsets().first(), logEndOffset(), summary().lastEpoch(), highWatermark(), true);
     }
 
+    PartitionSlot slot() {
+        return slot;
+    }
+
     DormantLog log() {
         return log;
     }

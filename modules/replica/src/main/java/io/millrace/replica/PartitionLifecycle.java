@@ -268,6 +268,7 @@ final class PartitionLifecycle {
                 slot.id, slot.topic, log, leadership(topic, slot), config(topic, slot), replication, slot.metrics);
         slot.metrics.registerSize(slot.id.index(), partition.metrics()::sizeBytes);
         slot.earlierRecords = null;
+        partition.deletions().onRequest = slot.deletedOnRequest;
 
         if (slot.clearFailure()) LOG.info("partition {} is open again", partition);
         on(slot, new ReplicaState.Opened(partition));

@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.logdir.PartitionName;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard.LookupResult;
@@ -36,6 +37,9 @@ final class PartitionSlot {
 
     /// The `file.delete.delay.ms` for a log that is deleted without being open.
     long deleteDelayMs = TopicConfig.DEFAULT.log().fileDeleteDelayMs();
+
+    /// The [Replica#deletedOnRequest] from when it last went dormant.
+    OffsetRange deletedOnRequest = OffsetRange.EMPTY;
 
     private @Nullable List<Promise<Boolean>> loadWaiters;
 

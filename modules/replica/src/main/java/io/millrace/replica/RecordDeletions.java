@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import java.io.IOException;
 import java.util.Optional;
@@ -20,6 +21,9 @@ public final class RecordDeletions {
     private final OffsetWaiters<Errors> waiters = new OffsetWaiters<>(0);
     private final ConsumedRecords consumed;
     private final RestorableInput input;
+
+    /// See [Replica#deletedOnRequest]. The [PartitionSlot] keeps it while the replica is dormant.
+    OffsetRange onRequest = OffsetRange.EMPTY;
 
     RecordDeletions(Partition partition, Log log, ShardReplication replication) {
         this.partition = partition;
@@ -58,6 +62,16 @@ public final class RecordDeletions {
         partition.publishSize();
         partition.fetchWaiters().notifyFollowers();
         return Optional.of(Math.max(target, partition.logStartOffset()));
+    }
+
+    /// The same for a client's request, which is remembered. A deletion that continues the last extends its range.
+    public Optional<Long> deleteOnRequest(long offset) throws IOException {
+        long before = partition.logStartOffset();
+        var start = deleteBefore(offset);
+        if (start.isPresent() && start.get() > before)
+            onRequest = new OffsetRange(
+                    before <= onRequest.end() ? Math.min(before, onRequest.first()) : before, start.get());
+        return start;
     }
 
     /// A follower reports the start offset of its log.

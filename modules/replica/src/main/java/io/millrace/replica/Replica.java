@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import java.nio.file.Path;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,6 +42,15 @@ public sealed interface Replica permits Partition, DormantReplica {
 
     /// The first offset that is not deleted, in either tier.
     long logStartOffset();
+
+    /// The last run of offsets that this node has deleted for DeleteRecords requests. It is not stored: groups
+    /// record within seconds what it means for them.
+    default OffsetRange deletedOnRequest() {
+        return switch (this) {
+            case Partition partition -> partition.deletions().onRequest;
+            case DormantReplica dormant -> dormant.slot().deletedOnRequest;
+        };
+    }
 
     /// The last stable offset: the first record of the earliest transaction that is open or whose marker is not
     /// committed; without any, the high watermark. Goes back only when the log is truncated.

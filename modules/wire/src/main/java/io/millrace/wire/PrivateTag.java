@@ -37,6 +37,7 @@ public enum PrivateTag {
     // ListOffsets, DeleteRecords
     DELAYED_RECORDS(20_000),
     OFFSET_LOOKUPS(20_150),
+    DELETED_ON_REQUEST(20_096),
 
     // Metadata
     REDRIVE_CHECK(20_002),
@@ -102,7 +103,7 @@ public enum PrivateTag {
     OWNERS(20_110),
 
     // OffsetCommit
-    /// Marks a commit as an administrator's change, for the audit log.
+    /// Marks a commit as an administrator's change, for the audit log and for `why`.
     OFFSET_RESET(20_111),
 
     // DescribeLogDirs

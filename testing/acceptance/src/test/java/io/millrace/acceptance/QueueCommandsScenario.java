@@ -251,7 +251,7 @@ class QueueCommandsScenario {
 
         assertShows("3 deleted unread", run(ExitCode.OK, "queue describe Q").out());
         assertEquals(3, api.get("queues/" + queue).get("deleted_unread").asInt());
-        assertShows("lost 3 records of Q-orders", run(ExitCode.FAILED, "why Q").out());
+        assertShows("lost 3 records of Q-orders", run(ExitCode.FAILED, "why Q").err());
         assertShows(
                 "4 records deleted unread",
                 run(ExitCode.OK, "group describe Q-readers").out());

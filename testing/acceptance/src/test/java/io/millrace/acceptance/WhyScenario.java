@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -48,7 +50,12 @@ class WhyScenario {
     @BeforeAll
     static void start() {
         broker = new TenantBroker(Map.of(
-                "group.consumer.heartbeat.interval.ms", "200", "group.consumer.min.heartbeat.interval.ms", "200"));
+                "group.consumer.heartbeat.interval.ms",
+                "200",
+                "group.consumer.min.heartbeat.interval.ms",
+                "200",
+                "log.retention.check.interval.ms",
+                "500"));
         why = new Diagnoses(broker.api, broker.process.bootstrap());
     }
 
@@ -438,5 +445,51 @@ class WhyScenario {
                     () -> ofCluster.why("topics/single").out().contains("recover-partition single 0"));
             ofCluster.expect("topics/single", "no_leader", "partition 0");
         }
+    }
+
+    /// The consumer group `NAME` and the queue `NAME.q` have not read the three records of `NAME.in`.
+    private static void leaveUnread(String name) {
+        fill(name, 3, _ -> "k");
+        broker.run("group reset-offsets %s --topic %1$s.in --to earliest --execute".formatted(name));
+        broker.run("queue create %s.q --topic %1$s.in".formatted(name));
+    }
+
+    @Test
+    void recordsThatAreDeletedOnRequestAreOnlyNoted() throws Exception {
+        leaveUnread("purged");
+
+        try (var admin = broker.process.admin()) {
+            admin.deleteRecords(Map.of(new TopicPartition("purged.in", 0), RecordsToDelete.beforeOffset(3)))
+                    .all()
+                    .get();
+        }
+
+        for (var group : List.of("purged", "purged.q")) {
+            var said = why.why(GROUPS + group).exits(0).err();
+            assertTrue(said.contains("lost 3 records"), said);
+            assertTrue(broker.api.get(GROUPS + group + "/why").get("causes").isEmpty());
+        }
+    }
+
+    @Test
+    void aLossToRetentionIsACauseUntilTheOffsetsAreReset() throws Exception {
+        leaveUnread("expired");
+        broker.run("group reset-offsets expired.kafka --topic expired.in --to earliest --execute");
+        broker.run("topic delete-records expired.in --partition 0 --before 1 --yes");
+        broker.run("config set retention.ms=1 --topic expired.in");
+        for (var group : List.of("expired", "expired.q", "expired.kafka"))
+            why.expect(GROUPS + group, "deleted_unread", "lost 3 records");
+
+        var commit = "{\"topic\": \"expired.in\", \"partitions\": [{\"partition\": 0, \"offset\": 3}]}";
+        broker.api.expect(200, "POST", GROUPS + "expired/offsets", commit);
+        why.why(GROUPS + "expired").exits(1);
+
+        broker.run("group reset-offsets expired --to latest --execute");
+        broker.run("group reset-offsets expired.q --to latest --execute");
+        try (var admin = Admin.create(Map.of("bootstrap.servers", broker.process.bootstrap()))) {
+            var end = Map.of(new TopicPartition("expired.in", 0), new OffsetAndMetadata(3));
+            admin.alterConsumerGroupOffsets("expired.kafka", end).all().get();
+        }
+        for (var group : List.of("expired", "expired.q", "expired.kafka")) why.expectNone(GROUPS + group);
     }
 }

@@ -106,7 +106,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
         try {
             return partition
                     .deletions()
-                    .deleteBefore(offset)
+                    .deleteOnRequest(offset)
                     .map(start -> new DeleteRecordsPartitionResult()
                             .setPartitionIndex(index)
                             .setLowWatermark(start))

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 ///
 /// In Kafka's protocol, a reset of offsets equals the commit of a consumer that assigns its partitions itself. So
 /// only the tools of Millrace, and clients with the id of an Admin client, are recognised.
-final class Interventions {
+public final class Interventions {
 
     /// Such as `adminclient-1` or `kafka-ui-admin-17-1`, but not `consumer-admin-1` or `admin-portal`.
     private static final Pattern ADMIN = Pattern.compile("(?!consumer-|producer-).*admin(-?client)?[-0-9]*");
@@ -21,8 +21,7 @@ final class Interventions {
 
     static boolean includes(ApiMessage request, String clientId) {
         return switch (request) {
-            case OffsetCommitRequestData commit ->
-                commit.memberId().isEmpty() && (isAdmin(clientId) || PrivateTag.OFFSET_RESET.isIn(commit));
+            case OffsetCommitRequestData commit -> isReset(commit, clientId);
             case LeaveGroupRequestData leave ->
                 leave.members().stream()
                         .anyMatch(member -> member.reason() != null
@@ -36,6 +35,11 @@ final class Interventions {
                                 || init.transactionalId().endsWith(DeadLetterSettings.REDRIVE_SUFFIX));
             default -> false;
         };
+    }
+
+    /// Whether a commit is an administrator's reset of offsets.
+    public static boolean isReset(OffsetCommitRequestData commit, String clientId) {
+        return commit.memberId().isEmpty() && (isAdmin(clientId) || PrivateTag.OFFSET_RESET.isIn(commit));
     }
 
     private static boolean isAdmin(String clientId) {

@@ -13,6 +13,8 @@ import io.millrace.request.FileTaskRunner;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import io.millrace.request.TimeSearch;
+import io.millrace.wire.DeletedOnRequestField;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
@@ -56,7 +58,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     /// The request for one partition.
     ///
     /// @param isReadCommitted isolation level READ_COMMITTED
-    private record PartitionRequest(ListOffsetsPartition partition, boolean isReadCommitted) {
+    /// @param wantsDeletions  asks for the [DeletedOnRequestField]
+    private record PartitionRequest(ListOffsetsPartition partition, boolean isReadCommitted, boolean wantsDeletions) {
 
         int index() {
             return partition.partitionIndex();
@@ -71,6 +74,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     @Override
     public Promise<ListOffsetsResponseData> handle(RequestContext context, ListOffsetsRequestData request) {
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
+        boolean wantsDeletions = PrivateTag.DELETED_ON_REQUEST.isIn(request);
         var counts = countPartitions(request);
         var topics = new ArrayList<Promise<ListOffsetsTopicResponse>>();
         for (var topic : request.topics()) {
@@ -79,7 +83,10 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                     .map(partition -> ofTopic.getOrDefault(partition.partitionIndex(), 0) > 1
                             ? Promise.completed(
                                     errorResponse(context, partition.partitionIndex(), Errors.INVALID_REQUEST))
-                            : response(context, topic.name(), new PartitionRequest(partition, isReadCommitted)))
+                            : response(
+                                    context,
+                                    topic.name(),
+                                    new PartitionRequest(partition, isReadCommitted, wantsDeletions)))
                     .toList();
             topics.add(Promise.allOf(partitions)
                     .map(all ->
@@ -148,7 +155,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             return Optional.of(
                     offsetResponse(partition, index, requested.end(partition)).setLeaderEpoch(epoch));
         }
-        if (time == EARLIEST) return Optional.of(offsetResponse(partition, index, partition.logStartOffset()));
+        if (time == EARLIEST) return Optional.of(earliest(partition, requested));
         if (time == EARLIEST_LOCAL)
             return Optional.of(
                     offsetResponse(partition, index, partition.tiers().localStartOffset()));
@@ -176,6 +183,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                     case TimeResult.None() -> emptyResponse(index);
                     case TimeResult.Failed(var code) -> errorResponse(context, index, code);
                 });
+    }
+
+    private static ListOffsetsPartitionResponse earliest(Replica partition, PartitionRequest requested) {
+        var start = offsetResponse(partition, requested.index(), partition.logStartOffset());
+        return requested.wantsDeletions() ? DeletedOnRequestField.with(partition.deletedOnRequest(), start) : start;
     }
 
     /// The last offset in the object store (KIP-1005).

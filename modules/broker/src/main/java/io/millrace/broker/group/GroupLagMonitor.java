@@ -234,13 +234,23 @@ final class GroupLagMonitor {
                 });
     }
 
+    /// A follower may have been measured, but only the leader knows why its log begins where it does.
     private void reportLogStarts() {
-        var byGroup = new LinkedHashMap<String, List<GroupCommand.LogStart>>();
+        var changed = new LinkedHashMap<PartitionLag.Key, PartitionId>();
         for (var lag : lags.values())
-            lag.changedLogStart()
-                    .ifPresent(start -> byGroup.computeIfAbsent(lag.key().group(), _ -> new ArrayList<>())
-                            .add(start));
-        byGroup.forEach((group, changed) -> logStarts.send(shard, group, changed));
+            if (lag.hasNewLogStart()) changed.put(lag.key(), new PartitionId(lag.topicId(), lag.partition()));
+        if (changed.isEmpty()) return;
+        starts.find(shard, new LinkedHashSet<>(changed.values())).thenAccept(found -> {
+            var byGroup = new LinkedHashMap<String, List<GroupCommand.LogStart>>();
+            changed.forEach((key, id) -> {
+                var start = found.get(id);
+                if (start != null && start.code() == Errors.NONE)
+                    byGroup.computeIfAbsent(key.group(), _ -> new ArrayList<>())
+                            .add(new GroupCommand.LogStart(
+                                    key.topic(), key.partition(), start.offset(), start.deletedOnRequest()));
+            });
+            byGroup.forEach((group, seen) -> logStarts.send(shard, group, seen));
+        });
     }
 
     private void updateRetention(long nowMs) {

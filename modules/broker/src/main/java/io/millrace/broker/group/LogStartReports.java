@@ -35,7 +35,7 @@ record LogStartReports(GroupCommandRouter groups, PartitionEnds starts, Clock cl
                 if (start != null
                         && start.code() == Errors.NONE
                         && stored.deleted().isOutdatedBy(start.offset(), stored.offset()))
-                    changed.add(new LogStart(each.topic(), each.partition(), start.offset()));
+                    changed.add(new LogStart(each.topic(), each.partition(), start.offset(), start.deletedOnRequest()));
             });
             if (!changed.isEmpty()) send(caller, group, changed);
         });

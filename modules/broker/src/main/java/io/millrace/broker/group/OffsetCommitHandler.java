@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.broker.audit.Interventions;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
@@ -44,8 +45,17 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
                 : Errors.ILLEGAL_GENERATION;
         var group = request.groupId();
         int generation = request.generationIdOrMemberEpoch();
+        boolean isReset = Interventions.isReset(request, context.clientId());
         LongFunction<GroupCommand> command = token -> new CommitOffsets(
-                token, group, generation, member, entries.offsets(), unknownGroupError, request.retentionTimeMs());
+                token,
+                group,
+                generation,
+                member,
+                entries.offsets(),
+                unknownGroupError,
+                request.retentionTimeMs(),
+                null,
+                isReset);
         return groups.submit(context.shard(), group, command).map(result -> {
             entries.complete(result);
             return response;

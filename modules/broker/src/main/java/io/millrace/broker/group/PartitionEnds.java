@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
@@ -15,7 +16,12 @@ public interface PartitionEnds {
     ///
     /// @param code   `NONE` if it is known
     /// @param offset -1 if unknown
-    record End(Errors code, long offset) {
+    /// @param deletedOnRequest for the start of the log, see [io.millrace.replica.Replica#deletedOnRequest]
+    record End(Errors code, long offset, OffsetRange deletedOnRequest) {
+
+        public End(Errors code, long offset) {
+            this(code, offset, OffsetRange.EMPTY);
+        }
 
         static End unknown(Errors code) {
             return new End(code, -1);

@@ -1,13 +1,11 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.log.config.LogConfig;
 import io.millrace.model.ConsumerLag;
 import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.Metrics;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
@@ -160,12 +158,10 @@ final class PartitionLag {
         seconds.set(timestampMs == NO_TIMESTAMP ? 0 : Math.max(0, (nowMs - timestampMs) / 1000));
     }
 
-    /// The start of the log, if it changes how many records the group has lost.
-    Optional<GroupCommand.LogStart> changedLogStart() {
-        long start = measurement.log().first();
-        return !measurement.equals(Measurement.NO_LAG) && deleted.isOutdatedBy(start, committedOffset)
-                ? Optional.of(new GroupCommand.LogStart(key.topic(), partition, start))
-                : Optional.empty();
+    /// Whether the start of the log changes how many records the group has lost.
+    boolean hasNewLogStart() {
+        return !measurement.equals(Measurement.NO_LAG)
+                && deleted.isOutdatedBy(measurement.log().first(), committedOffset);
     }
 
     /// Called after [#updateSeconds].

@@ -6,6 +6,8 @@ import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.rpc.BrokerClient.Outcome;
+import io.millrace.wire.DeletedOnRequestField;
+import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,7 +93,7 @@ final class RemotePartitionEnds implements PartitionEnds {
                                         .setPartitionIndex(id.index())
                                         .setTimestamp(time))
                                 .toList())));
-        return request;
+        return time == EARLIEST ? PrivateTag.DELETED_ON_REQUEST.add(request) : request;
     }
 
     private static Map<PartitionId, End> ends(Map<String, List<PartitionId>> byName, ListOffsetsResponseData response) {
@@ -101,7 +103,10 @@ final class RemotePartitionEnds implements PartitionEnds {
             var ids = byName.get(topic.name());
             if (ids == null) continue;
             for (var partition : topic.partitions()) {
-                var end = new End(Errors.forCode(partition.errorCode()), partition.offset());
+                var end = new End(
+                        Errors.forCode(partition.errorCode()),
+                        partition.offset(),
+                        DeletedOnRequestField.read(partition));
                 ends.put(new PartitionId(ids.getFirst().topicId(), partition.partitionIndex()), end);
             }
         }

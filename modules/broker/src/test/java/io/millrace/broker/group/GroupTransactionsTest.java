@@ -8,6 +8,7 @@ import io.millrace.broker.BrokerFixture;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
@@ -193,7 +194,7 @@ class GroupTransactionsTest {
         fixture.runAll();
 
         new LogStartReports(groups, FirstOffsetsTest.NO_LOOKUPS, fixture.clock)
-                .send(fixture.shard(0), GROUP, List.of(new GroupCommand.LogStart("orders", 0, 3)));
+                .send(fixture.shard(0), GROUP, List.of(new GroupCommand.LogStart("orders", 0, 3, OffsetRange.EMPTY)));
         fixture.runAll();
         endTransaction(PRODUCER, true);
 

@@ -13,6 +13,7 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.OffsetMove;
 import io.millrace.client.offset.ResetTarget;
+import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
@@ -124,7 +125,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         if (!execute && !dryRun.isSet()) noteCosts(plan);
         else if (!dryRun.check(this, plan)) return;
         var backup = execute ? OffsetBackups.saveThenRun(admin(), this, offsets, moves, plan) : null;
-        printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup);
+        printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup, plan);
     }
 
     /// The type of the group; empty if it does not exist. Fails if it has members: they keep their positions, and would
@@ -182,8 +183,8 @@ final class GroupResetOffsets extends SingleGroupCommand {
         return chosen;
     }
 
-    /// @param backup the file with the previous offsets; null if nothing was changed
-    private void printMoves(List<OffsetMove> moves, String meaning, @Nullable String backup) {
+    /// @param backup the file with the previous offsets; null if no offset was changed
+    private void printMoves(List<OffsetMove> moves, String meaning, @Nullable String backup, Plan plan) {
         if (json) {
             var offsets = moves.stream()
                     .map(move -> Json.object(
@@ -205,7 +206,8 @@ final class GroupResetOffsets extends SingleGroupCommand {
         out().flush();
         if (to != null) note("--to %s is %s".formatted(to, meaning));
         if (!execute) note("nothing was changed; add --execute to apply this");
-        else if (backup == null) note("nothing was changed: the group already has these offsets");
+        else if (plan.steps().isEmpty()) note("nothing was changed: the group already has these offsets");
+        else if (backup == null) note("the group already has these offsets; the reset accepts its loss of records");
         else noteWithCommand("changed the offsets of %s\n  %s".formatted(group, OffsetBackups.undoHint(group)));
     }
 }

@@ -113,7 +113,8 @@ public record GroupOffsets(
         var changed = new TreeMap<TopicPartition, OffsetAndMetadata>(PartitionOffsets.ORDER);
         var deleted = new HashSet<TopicPartition>();
         for (var move : moves) {
-            if (move.isNoOp()) continue;
+            // a reset also accepts a loss, even if the group has gone to these offsets by itself
+            if (move.isNoOp() && !hasLossToRetention(move.partition())) continue;
             if (move.to() == null) deleted.add(move.partition());
             else changed.put(move.partition(), move.to());
         }
@@ -128,5 +129,11 @@ public record GroupOffsets(
         if (!deleted.isEmpty()) steps.add(new DeleteOffsets(group, isShared, topics));
         // in a share group, the deletion would take the new offsets of its topics too
         return Plan.of(isShared ? steps.reversed() : steps);
+    }
+
+    private boolean hasLossToRetention(TopicPartition partition) {
+        var known = progress.get(partition);
+        var deleted = known == null ? null : known.offset().deleted();
+        return deleted != null && deleted.hasLossToRetention();
     }
 }

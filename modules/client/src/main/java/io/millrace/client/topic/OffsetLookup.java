@@ -176,16 +176,21 @@ public final class OffsetLookup {
             IsolationLevel isolation,
             Duration timeout)
             throws IOException, InterruptedException {
+        var call = Call.of(request(topic, partitions, timestamp, isolation));
+        if (timestamp == EARLIEST_LOCAL) call = call.withVersion(FIRST_VERSION_WITH_EARLIEST_LOCAL);
+        return kafka.send(leader, call, timeout).topics().getFirst().partitions();
+    }
+
+    /// The request of [#ask].
+    public static ListOffsetsRequestData request(
+            String topic, List<Integer> partitions, long timestamp, IsolationLevel isolation) {
         var asked = new ListOffsetsTopic().setName(topic);
         for (int partition : partitions)
             asked.partitions()
                     .add(new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(timestamp));
-        var request = new ListOffsetsRequestData()
+        return new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setIsolationLevel(isolation.id())
                 .setTopics(List.of(asked));
-        var call = Call.of(request);
-        if (timestamp == EARLIEST_LOCAL) call = call.withVersion(FIRST_VERSION_WITH_EARLIEST_LOCAL);
-        return kafka.send(leader, call, timeout).topics().getFirst().partitions();
     }
 }

@@ -69,9 +69,6 @@ public final class Inquiry {
     /// A lag up to this may consist of transaction markers alone, so the records are read.
     private static final int MAX_MARKER_LAG = 2;
 
-    /// For so long after a group has gone past deleted records, they are a cause. Then they are only noted.
-    private static final Duration RECENT_LOSS = Duration.ofDays(1);
-
     private static final String UNKNOWN_STATUS = "cannot be examined on this node";
 
     private final RequestSender kafka;
@@ -321,7 +318,7 @@ public final class Inquiry {
         PartitionCauses.ofMissingLeaders(probe.topic(), ends.keySet()).ifPresent(causes::add);
         findTransactions(probe, ends, stableEnds);
         findHotPartition(probe, backlogs);
-        findLosses(topic, progress, starts, ends);
+        findLosses(probe, progress, starts, ends);
         findDisorder(probe.topic(), ends.keySet());
         demotions.putAll(nodeCauses.ofDemotions(probe.topic()));
         return backlogs;
@@ -345,31 +342,42 @@ public final class Inquiry {
         return Setting.valueIn(settings, GroupSettings.SHARE_ORDER).equals("none");
     }
 
+    /// A loss to retention is a cause until a day after it was noticed, and while the group has not gone past it.
+    /// Other losses are only noted.
     private void findLosses(
-            String topic, Map<Integer, Progress> progress, Map<Integer, Long> starts, Map<Integer, Long> ends)
+            TopicProbe probe, Map<Integer, Progress> progress, Map<Integer, Long> starts, Map<Integer, Long> ends)
             throws IOException, InterruptedException {
+        var topic = probe.topic().name();
         long records = 0;
+        boolean isByRetention = false;
         boolean isRecent = false;
         for (var each : progress.entrySet()) {
             var stored = Objects.requireNonNullElse(each.getValue().offset().deleted(), DeletedUnread.NONE);
             long start = starts.getOrDefault(each.getKey(), 0L);
             long ahead = each.getValue().deletedAhead(start, ends.getOrDefault(each.getKey(), start));
             records += stored.passed() + ahead;
-            isRecent |= ahead > 0 || nowMs - stored.noticedMs() < RECENT_LOSS.toMillis();
+            long position = each.getValue().offset().offset();
+            // the group may not have noticed the last deletion yet
+            var deleted = ahead > 0 && starts.containsKey(each.getKey()) && stored.isOutdatedBy(start, position)
+                    ? stored.withLogStart(start, position, probe.deletedOnRequest(each.getKey()), nowMs)
+                    : stored;
+            isByRetention |= deleted.hasLossToRetention();
+            isRecent |= deleted.isRecent(nowMs) || (ahead > 0 && deleted.hasLossToRetention());
         }
         if (records == 0) return;
         var summary = "The group has lost %s of %s, deleted unread.".formatted(Phrases.count(records, "record"), topic);
-        if (!isRecent) gaps.add(summary + " That was more than a day ago.");
+        if (!isByRetention) gaps.add(summary + " A purge, delete-records or a reset of the offsets came last.");
+        else if (!isRecent) gaps.add(summary + " That was more than a day ago.");
         else if (keepsAllRecords(topic)) gaps.add(summary + " No retention deletes further records.");
         else
             losses.add(new Cause(
                     Cause.Kind.DELETED_UNREAD,
                     summary,
-                    "Retention, a purge or delete-records came first. With backups, topic restore brings records back. This shows the retention:",
+                    "With backups, topic restore brings records back. A reset of the offsets accepts the loss. This shows the retention:",
                     "millrace topic describe " + Phrases.argument(topic)));
     }
 
-    /// Such a topic, like that of a queue, loses records only by a purge. That leaves nothing to mend.
+    /// Such a topic, like that of a queue, loses records only by a purge, even if its leader has forgotten that.
     private boolean keepsAllRecords(String topic) throws IOException, InterruptedException {
         var limits = List.of(TopicSettings.RETENTION.name(), TopicSettings.RETENTION_BYTES.name());
         var values =

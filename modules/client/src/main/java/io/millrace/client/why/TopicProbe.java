@@ -5,6 +5,9 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.read.CommittedRecords;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.model.OffsetRange;
+import io.millrace.wire.DeletedOnRequestField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +37,17 @@ record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic t
         return offsets(OffsetLookup.LATEST, IsolationLevel.READ_COMMITTED);
     }
 
+    /// What DeleteRecords has last deleted in a partition; empty if its leader does not know, or does not answer.
+    OffsetRange deletedOnRequest(int partition) throws IOException, InterruptedException {
+        int leader = leaderOf(partition);
+        var request = PrivateTag.DELETED_ON_REQUEST.add(OffsetLookup.request(
+                topic.name(), List.of(partition), OffsetLookup.EARLIEST, IsolationLevel.READ_UNCOMMITTED));
+        return nodes.ask(leader, _ -> kafka.send(leader, Call.of(request), NodeSurvey.TIMEOUT))
+                .map(response -> DeletedOnRequestField.read(
+                        response.topics().getFirst().partitions().getFirst()))
+                .orElse(OffsetRange.EMPTY);
+    }
+
     private Map<Integer, Long> offsets(long timestamp, IsolationLevel isolation)
             throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Long>();
@@ -52,11 +66,7 @@ record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic t
 
     /// The next committed records of a partition; empty if they cannot be read, for example for lack of the right.
     Optional<CommittedRecords> sample(int partition, long offset) throws IOException, InterruptedException {
-        int leader = topic.partitions().stream()
-                .filter(each -> each.partitionIndex() == partition)
-                .findAny()
-                .orElseThrow()
-                .leaderId();
+        int leader = leaderOf(partition);
         var wanted = new FetchRequestData.FetchPartition()
                 .setPartition(partition)
                 .setFetchOffset(offset)
@@ -95,6 +105,14 @@ record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic t
                         .ifPresent(oldest -> holders.put(partition.partitionIndex(), oldest.producerId()));
         }
         return holders;
+    }
+
+    private int leaderOf(int partition) {
+        return topic.partitions().stream()
+                .filter(each -> each.partitionIndex() == partition)
+                .findAny()
+                .orElseThrow()
+                .leaderId();
     }
 
     private List<Integer> ledBy(int node) {

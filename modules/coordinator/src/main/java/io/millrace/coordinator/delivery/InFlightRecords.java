@@ -442,8 +442,11 @@ public final class InFlightRecords {
     }
 
     /// The same, and the unfinished records among them count as [#deleted].
-    public void advanceStart(long offset, long wallMs) {
-        for (var range : runs.finished().absent(runs.start(), offset)) deleted = deleted.plus(range, wallMs);
+    ///
+    /// @param onRequest the offsets that are known to be deleted by DeleteRecords
+    public void advanceStart(long offset, OffsetRange onRequest, long wallMs) {
+        for (var range : runs.finished().absent(runs.start(), offset))
+            deleted = deleted.afterPassing(range, onRequest, wallMs);
         advanceStart(offset);
     }
 

@@ -123,7 +123,9 @@ final class DeliverySource {
         long start = partition().logStartOffset();
         if (start <= records.startOffset()) return;
         if (isConsumedElsewhere()) records.advanceStart(start);
-        else records.advanceStart(start, context().clock().wallMs());
+        else
+            records.advanceStart(
+                    start, partition.deletedOnRequest(), context().clock().wallMs());
     }
 
     /// The source of a mirror may delete finished records before the link has copied the progress of their group.

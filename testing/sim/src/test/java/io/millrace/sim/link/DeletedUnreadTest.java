@@ -1,6 +1,7 @@
 package io.millrace.sim.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.millrace.model.DeletedUnread;
 import io.millrace.sim.cluster.TestSite;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class DeletedUnreadTest {
     private static final int MONITOR_ROUND_MS = 6_000;
+    private static final int DORMANT_MS = 30_000;
 
     private final TestSites sites = new TestSites(1);
     private final TestSite site = sites.start(1);
@@ -74,6 +76,24 @@ class DeletedUnreadTest {
         sites.untilEquals(Optional.of(9L), this::countOfQueue);
     }
 
+    @Test
+    void aDeletionOnRequestIsRecordedAsNoLossToRetention() {
+        sites.ok(site.client.setShareStart("q", "t", 0, 1));
+        deleteBefore(4);
+        deleteBefore(7);
+        sites.runFor(DORMANT_MS);
+        countOfQueue();
+        sites.untilEquals(7L, () -> sites.ok(site.client.shareStart("q", "t", 0)));
+
+        site.killAll();
+        site.restart();
+        site.commit("g", "t", 0, 8);
+
+        assertEquals(5, count());
+        assertFalse(ofGroup().hasLossToRetention());
+        sites.untilEquals(Optional.of(false), () -> ofQueue().map(DeletedUnread::hasLossToRetention));
+    }
+
     private void deleteBefore(long offset) {
         var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(offset);
         var topic =
@@ -82,23 +102,29 @@ class DeletedUnreadTest {
     }
 
     private long count() {
-        var request = new OffsetFetchRequestData()
-                .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
-        OffsetFetchResponseData response = site.send(1, PrivateTag.DELETED_UNREAD.add(request), 8);
-        var partition =
-                response.groups().getFirst().topics().getFirst().partitions().getFirst();
+        var partition = fetchOffset();
         return DeletedUnreadField.read(partition).orElseThrow().count(partition.committedOffset());
     }
 
+    private DeletedUnread ofGroup() {
+        return DeletedUnreadField.read(fetchOffset()).orElseThrow();
+    }
+
+    private OffsetFetchResponseData.OffsetFetchResponsePartitions fetchOffset() {
+        var request = new OffsetFetchRequestData()
+                .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
+        OffsetFetchResponseData response = site.send(1, PrivateTag.DELETED_UNREAD.add(request), 8);
+        return response.groups().getFirst().topics().getFirst().partitions().getFirst();
+    }
+
     private Optional<Long> countOfQueue() {
+        return ofQueue().map(DeletedUnread::passed);
+    }
+
+    private Optional<DeletedUnread> ofQueue() {
         DescribeShareGroupOffsetsResponseData response =
                 site.send(1, DeliveryCountsField.request("q", "t", List.of(0)), 0);
-        return DeletedUnreadField.read(response.groups()
-                        .getFirst()
-                        .topics()
-                        .getFirst()
-                        .partitions()
-                        .getFirst())
-                .map(DeletedUnread::passed);
+        return DeletedUnreadField.read(
+                response.groups().getFirst().topics().getFirst().partitions().getFirst());
     }
 }

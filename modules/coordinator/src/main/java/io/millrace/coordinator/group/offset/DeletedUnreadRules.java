@@ -30,7 +30,8 @@ public final class DeletedUnreadRules {
             if (stored == null || stored.leaderEpoch() == CommittedOffset.COPIED) continue;
             // a new record would supersede the offset of an open transaction
             if (group.offsets().isPending(start.topic(), start.partition())) continue;
-            var deleted = stored.deleted().withLogStart(start.offset(), stored.offset(), seen.wallMs());
+            var deleted = stored.deleted()
+                    .withLogStart(start.offset(), stored.offset(), start.deletedOnRequest(), seen.wallMs());
             if (!deleted.equals(stored.deleted()))
                 records.add(new GroupRecord.OffsetCommitted(
                         group.id(), start.topic(), start.partition(), stored.with(deleted)));
@@ -39,10 +40,10 @@ public final class DeletedUnreadRules {
     }
 
     /// What a new offset takes over from the offset that it replaces.
-    static DeletedUnread afterCommit(@Nullable Group group, GroupCommand.OffsetToCommit next) {
+    static DeletedUnread afterCommit(@Nullable Group group, GroupCommand.OffsetToCommit next, boolean isReset) {
         var stored = group == null ? null : group.offsets().committed(next.topic(), next.partition());
-        return stored == null || !stored.mayBelongTo(next.topicId())
-                ? DeletedUnread.NONE
-                : stored.deleted().afterCommit(stored.offset(), next.offset());
+        if (stored == null || !stored.mayBelongTo(next.topicId())) return DeletedUnread.NONE;
+        var deleted = stored.deleted().afterCommit(stored.offset(), next.offset());
+        return isReset ? deleted.afterReset() : deleted;
     }
 }

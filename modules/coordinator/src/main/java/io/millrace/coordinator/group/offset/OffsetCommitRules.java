@@ -156,7 +156,7 @@ public final class OffsetCommitRules {
                 nowMs,
                 commit.retentionMs() < 0 ? -1 : nowMs + commit.retentionMs(),
                 offsetToCommit.topicId(),
-                DeletedUnreadRules.afterCommit(group, offsetToCommit));
+                DeletedUnreadRules.afterCommit(group, offsetToCommit, commit.isReset()));
         var committed = new OffsetCommitted(commit.group(), offsetToCommit.topic(), offsetToCommit.partition(), offset);
         return commit.producer() == null ? committed : new OffsetPending(committed, commit.producer());
     }

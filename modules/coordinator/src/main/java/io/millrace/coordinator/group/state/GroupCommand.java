@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
+import io.millrace.model.OffsetRange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,7 @@ public sealed interface GroupCommand
     /// @param unknownGroupError the error for a generation of an unknown group; depends on the API version
     /// @param retentionMs       retention set by very old clients; -1 for the configured one
     /// @param producer          the offsets take effect when its open transaction is committed; null for at once
+    /// @param isReset           an administrator sets the offsets
     record CommitOffsets(
             long token,
             String group,
@@ -149,10 +151,24 @@ public sealed interface GroupCommand
             List<OffsetToCommit> offsets,
             Errors unknownGroupError,
             long retentionMs,
-            @Nullable ProducerIdAndEpoch producer)
+            @Nullable ProducerIdAndEpoch producer,
+            boolean isReset)
             implements GroupCommand {
 
-        /// A commit outside of a transaction.
+        /// An application's commit.
+        public CommitOffsets(
+                long token,
+                String group,
+                int generation,
+                MemberRef memberRef,
+                List<OffsetToCommit> offsets,
+                Errors unknownGroupError,
+                long retentionMs,
+                @Nullable ProducerIdAndEpoch producer) {
+            this(token, group, generation, memberRef, offsets, unknownGroupError, retentionMs, producer, false);
+        }
+
+        /// An application's commit outside of a transaction.
         public CommitOffsets(
                 long token,
                 String group,
@@ -218,7 +234,8 @@ public sealed interface GroupCommand
     /// @param wallMs the time on the wall clock
     record LogStartsSeen(long token, String group, List<LogStart> starts, long wallMs) implements GroupCommand {}
 
-    record LogStart(String topic, int partition, long offset) {}
+    /// @param deletedOnRequest the offsets that are known to be deleted by DeleteRecords
+    record LogStart(String topic, int partition, long offset, OffsetRange deletedOnRequest) {}
 
     /// The log has been replayed: starts timers. It writes no durable records, so it can run before the log is
     /// writable.
