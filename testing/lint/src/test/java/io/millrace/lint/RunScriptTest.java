@@ -96,6 +96,7 @@ class RunScriptTest {
 
     @Test
     void aChangeOutdatesThePartsThatCanSeeIt() throws Exception {
+        assertOutdated("testing/sim/detecting-seeds.txt");
         assertOutdated("README.md", "checks");
         assertOutdated("docs/queues.md", "checks", "verify", "queues");
         assertOutdated(SCENARIOS + "DiskScenario.java", "checks", "disks");
@@ -134,6 +135,14 @@ class RunScriptTest {
 
         Files.delete(folder.resolve("disks"));
         assertEquals(List.of("build", "disks", "queues"), partsRun(0));
+    }
+
+    @Test
+    void nothingPassesIfTheSourcesCannotBeListed() throws Exception {
+        partsRun(0, "disks");
+        Files.writeString(checkout.resolve(".git/index"), "damaged");
+        assertEquals(List.of(), partsRun(2, "queues"));
+        assertEquals(2, Program.run(script("status", "disks")).exitCode());
     }
 
     @Test

@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,18 +61,19 @@ class ScriptLintTest {
     private static String shellCheck(List<Path> files) throws IOException, InterruptedException {
         var scripts = new ArrayList<Path>();
         for (var file : files) if (isShellScript(file)) scripts.add(file);
-        var known = Files.readAllLines(MODULE.resolve("shellcheck-known.txt"));
-        return findings(
-                        Sources.CHECKOUT,
-                        scripts,
-                        "shellcheck",
-                        "--format=gcc",
-                        "--external-sources",
-                        "-P",
-                        "SCRIPTDIR")
-                .lines()
-                .filter(finding -> !known.contains(finding.replaceFirst(":.*\\[(SC\\d+)]$", " $1")))
-                .collect(Collectors.joining("\n"));
+        var known = new HashMap<String, Integer>();
+        for (var line : Files.readAllLines(MODULE.resolve("shellcheck-known.txt"))) {
+            var fields = line.split(" ", 2);
+            if (!line.startsWith("#")) known.put(fields[1], Integer.parseInt(fields[0]));
+        }
+        var output = findings(Sources.CHECKOUT, scripts, "shellcheck", "--format=gcc", "-x", "--source-path=SCRIPTDIR");
+        var added = new StringBuilder();
+        for (var finding : output.lines().toList()) {
+            var fileAndCode = finding.replaceFirst(":.*\\[(SC\\d+)]$", " $1");
+            if (known.merge(fileAndCode, -1, Integer::sum) < 0)
+                added.append(finding).append('\n');
+        }
+        return added.toString();
     }
 
     private static boolean isShellScript(Path file) throws IOException {
