@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CliRun;
 import io.millrace.cli.command.ExitCode;
 import java.net.URI;
@@ -65,9 +66,16 @@ class QueueSafetyScenario {
     }
 
     private static String run(String line) {
+        return command(line).out();
+    }
+
+    private static String notes(String line) {
+        return command(line).err();
+    }
+
+    private static CliRun command(String line) {
         return CliRun.at(OPEN, "a-secret".getBytes(StandardCharsets.UTF_8), line.split(" "))
-                .exits(ExitCode.OK)
-                .out();
+                .exits(ExitCode.OK);
     }
 
     private static JsonNode post(HttpApi user, int status, String path, String body) {
@@ -241,9 +249,13 @@ class QueueSafetyScenario {
         root.get("topics/stock/messages");
         var queue = "{'name': 'stock', 'ttl_ms': 3600000, 'num_partitions': 2}";
         var created = post(root, 201, "queues", queue);
-        assertFalse(root.get("topics/stock").get("config").has("retention.consumers"));
+        var config = root.get("topics/stock").get("config");
+        assertEquals("", config.get("retention.consumers").asText());
+        assertEquals("-1", config.get("retention.ms").asText());
+        assertEquals("-1", config.get("retention.bytes").asText());
+        assertEquals(2, created.get("partitions").size());
         assertTrue(created.get("warnings").toString().contains("may have read"), created.toString());
-        assertTrue(created.get("warnings").toString().contains("retention.bytes=-1"), created.toString());
+        assertEquals(created.get("warnings"), root.get("queues/stock").get("warnings"));
         assertEquals(3_600_000, created.at("/settings/ttl_ms").asLong());
 
         post(
@@ -255,8 +267,64 @@ class QueueSafetyScenario {
         var file = Files.writeString(directory.resolve("c.yaml"), "queues: [{name: stock, retries: 7, ttl: 2h}]");
         run("apply -f " + file);
         assertEquals(7, root.get("queues/stock").at("/settings/retries").asInt());
-        run("queue delete stock --yes");
+        write("stock", "later", "'deliver-after': '2h'");
+        assertTrue(notes("queue purge stock --yes").contains("topic delayed purge stock"));
+        assertEquals(0, root.get("queues/stock").get("ready").asInt());
+        assertTrue(notes("queue delete stock --yes").contains("topic delete stock"));
+        assertTrue(notes("queue create stock").contains("delivered again"));
+        assertEquals("", run("config get retention.consumers --topic stock").strip());
         assertEquals(1, root.get("topics/stock/messages").get("messages").size());
+    }
+
+    @Test
+    void aFileKeepsFinishedJobsForOtherReaders(@TempDir Path directory) throws Exception {
+        write("shelf", "a", "");
+        root.get("topics/shelf/messages");
+        var file = directory.resolve("c.yaml");
+        run("apply -f " + Files.writeString(file, "queues: [{name: shelf, ttl: 2h}, {name: racks, topic: shelf}]"));
+        var config = root.get("topics/shelf").get("config");
+        assertEquals("", config.get("retention.consumers").asText());
+
+        var exported = new ObjectMapper()
+                .readTree(run("export --only queues --json"))
+                .get("queues")
+                .valueStream()
+                .filter(queue -> queue.get("name").asText().equals("shelf"))
+                .findFirst()
+                .orElseThrow();
+        assertEquals("2h", exported.get("ttl").asText());
+        for (var name : List.of("shelf", "shelf-copy")) {
+            run("apply -f "
+                    + Files.writeString(file, "queues: [%s]".formatted(exported).replace("shelf", name)));
+            assertEquals(
+                    config.get("retention.consumers"),
+                    root.get("topics/" + name).at("/config/retention.consumers"));
+            assertEquals(
+                    "-1", root.get("topics/" + name).at("/config/retention.ms").asText());
+        }
+    }
+
+    @Test
+    void aRetentionThatDeletesUnfinishedJobsIsReportedUntilTheQueueIsCompleted(@TempDir Path directory)
+            throws Exception {
+        write("carts", "a", "");
+        root.get("topics/carts/messages");
+        run("queue create carts --topic carts");
+        assertTrue(run("queue describe carts").contains("has not finished; to keep them"));
+
+        run("acl allow beta read topic carts --group carts");
+        run("acl allow beta describe-configs group carts");
+        run("acl allow beta describe-configs topic carts");
+        assertTrue(post(beta, 200, "queues", "{'name': 'carts'}").toString().contains("let an administrator"));
+
+        run("apply -f " + Files.writeString(directory.resolve("c.yaml"), "queues: [{name: carts}]"));
+        assertFalse(run("queue describe carts").contains("has not finished"));
+        assertEquals(
+                "",
+                root.get("topics/carts")
+                        .get("config")
+                        .get("retention.consumers")
+                        .asText());
     }
 
     @Test

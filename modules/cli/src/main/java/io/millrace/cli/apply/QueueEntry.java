@@ -71,9 +71,10 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
             if (entry.has("topic") && entry.has(field))
                 throw entry.invalid(
                         field, "%s belongs to topic %s and all its groups".formatted(field, entry.text("topic")));
+        boolean keepsFinishedJobs = "".equals(topic.config().get(TopicEntry.CONSUMERS));
         for (var setting : QUEUE_SETTINGS)
             if (topic.config().containsKey(setting)
-                    && !(setting.equals(TopicEntry.CONSUMERS) && topic.namesConsumers()))
+                    && !(setting.equals(TopicEntry.CONSUMERS) && (topic.namesConsumers() || keepsFinishedJobs)))
                 throw entry.invalid("config", "a queue sets %s itself".formatted(setting));
         var retries = entry.count("retries", Short.MAX_VALUE);
         var settings = new QueueSettings(
@@ -87,7 +88,14 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 entry.parsed("delay", QueueEntry::millis),
                 entry.parsed("keep-dead", QueueEntry::limit));
         return new QueueEntry(
-                new NewQueue(topic.name(), entry.text("topic"), topic.partitions(), topic.replicas(), settings), topic);
+                new NewQueue(
+                        topic.name(),
+                        entry.text("topic"),
+                        topic.partitions(),
+                        topic.replicas(),
+                        settings,
+                        keepsFinishedJobs),
+                topic);
     }
 
     boolean hasOwnTopic() {
@@ -100,34 +108,53 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         var own = topic.namesConsumers() ? topic.keptFor(readers) : topic;
         boolean changesTopic = hasOwnTopic() && existing.has(queue.name());
         var found = existing.queue(queue.name()).orElse(null);
-        if (found != null
-                && found.topicName().equals(queue.topicName())
-                && (found.topic() == null
-                        || !hasOwnTopic()
-                        || new QueueQueries(kafka).sharesTopicOfItsName(queue.name())))
-            // the cluster protects the order of keys only when the queue has it
-            return QueueChanges.plan(kafka, queue.name(), queue.settings())
-                    .then(changesTopic ? own.plan(kafka, existing) : Plan.of());
-        var creation = QueueCreation.plan(kafka, queue, earlier);
+        if (found != null && found.topicName().equals(queue.topicName())) {
+            boolean lacksOwnTopic = hasOwnTopic() && found.topic() != null;
+            if (!lacksOwnTopic || new QueueQueries(kafka).sharesTopicOfItsName(queue.name()))
+                // the cluster protects the order of keys only when the queue has it
+                return (lacksOwnTopic ? completion(kafka, earlier, readers) : Plan.of())
+                        .then(QueueChanges.plan(kafka, queue.name(), queue.settings()))
+                        .then(changesTopic ? own.plan(kafka, existing) : Plan.of());
+        }
+        var settings = new TopicEntry(topic.entry(), topic.name(), null, false, null, own.config());
+        return creation(kafka, queue, earlier, readers).then(changesTopic ? settings.plan(kafka, existing) : Plan.of());
+    }
+
+    /// Gives the topic of an existing queue the settings of a queue's own topic.
+    private Plan completion(RequestSender kafka, Plan earlier, Collection<String> readers) throws Exception {
+        var unchanged = new NewQueue(queue.name(), null, null, null, QueueSettings.NONE, queue.keepsFinishedJobs());
+        return creation(kafka, unchanged, earlier, readers);
+    }
+
+    private Plan creation(RequestSender kafka, NewQueue wanted, Plan earlier, Collection<String> readers)
+            throws Exception {
+        var creation = QueueCreation.plan(kafka, wanted, earlier);
         var steps =
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
-        var settings = new TopicEntry(topic.entry(), topic.name(), null, false, null, own.config());
-        return new Plan(steps, creation.warnings()).then(changesTopic ? settings.plan(kafka, existing) : Plan.of());
+        var warnings = new ArrayList<>(creation.warnings());
+        // the entry follows that advice already
+        if (topic.namesConsumers()) warnings.removeIf(warning -> warning.contains(TopicEntry.CONSUMERS));
+        return new Plan(steps, warnings);
     }
 
     private Step withConfig(Step step, Collection<String> readers) {
-
-        var config =
-                new TreeMap<String, @Nullable String>(topic.keptFor(readers).config());
-        if (step instanceof ChangeSettings takeover && takeover.changes().containsKey(TopicEntry.CONSUMERS)) {
-            takeover.changes().forEach(config::putIfAbsent);
-            return ChangeSettings.ofTopic(queue.name(), config);
-        }
+        if (step instanceof ChangeSettings takeover && takeover.changes().containsKey(TopicEntry.CONSUMERS))
+            return ChangeSettings.ofTopic(queue.name(), merged(takeover.changes(), readers));
         if (!(step instanceof CreateTopics(var created))
                 || !created.getFirst().name().equals(queue.name())) return step;
-        created.getFirst().config().forEach(config::putIfAbsent);
-
+        var config = merged(created.getFirst().config(), readers);
         return new CreateTopics(new TopicSpec(queue.name(), queue.partitions(), queue.replicas(), config));
+    }
+
+    /// The entry's settings, and those that a creation gives the topic. Finished jobs that the creation keeps for
+    /// other readers stay, unless the entry names the groups that need them.
+    private Map<String, @Nullable String> merged(
+            Map<String, ? extends @Nullable String> ofCreation, Collection<String> readers) {
+        boolean keepsFinishedJobs = "".equals(ofCreation.get(TopicEntry.CONSUMERS)) && !topic.namesConsumers();
+        var own = keepsFinishedJobs ? topic : topic.keptFor(readers);
+        Map<String, @Nullable String> config = new TreeMap<String, @Nullable String>(own.config());
+        ofCreation.forEach(config::putIfAbsent);
+        return config;
     }
 
     /// The settings of a queue's topic that no field of the queue stands for.
@@ -196,7 +223,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
             throws IOException, InterruptedException {
         var config = selection.settings(OwnedObject.topic(topic), furtherConfig(existing, topic));
         var consumers = existing.consumers(topic);
-        if (consumers.size() > 1) config.put(TopicEntry.CONSUMERS, String.join(",", consumers));
+        if (consumers.size() != 1) config.put(TopicEntry.CONSUMERS, String.join(",", consumers));
         return TopicEntry.export(config);
     }
 

@@ -48,6 +48,7 @@ final class QueueAlter extends QueueCommand {
             out().println("changed queue " + name);
             QueueText.settings(queue).forEach(out()::println);
         }
+        queue.warnings().forEach(this::noteWithCommand);
         return ExitCode.OK;
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         description = "Create a queue: a topic, a share group and a dead-letter topic.",
         footer = {
             "",
-            "Records are kept until a worker has finished them. Repeating the command changes nothing.",
+            "Records are kept until a worker has finished them. Repeating the command only adds what is missing.",
             "Examples: millrace queue create jobs --retries 5 --backoff 1s --order key --ttl 1d",
             "          millrace queue create audit --topic jobs",
             "JSON: as of queue describe, and \"created\""
@@ -77,7 +77,8 @@ final class QueueCreate extends QueueCommand {
             tree.put("created", result.isNew());
             print(tree);
         } else {
-            out().println((result.isNew() ? "created queue " : "exists, not changed: queue ") + name);
+            var existing = result.isChanged() ? "exists, completed: queue " : "exists, not changed: queue ";
+            out().println((result.isNew() ? "created queue " : existing) + name);
             QueueText.settings(queue).forEach(out()::println);
             printUsage(wanted.topicName());
         }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
             "JSON: as of queue list, and {\"deadLetterTopic\",\"settings\":{\"retries\",\"backoffMs\",\"maxBackoffMs\",",
             "  \"order\",\"priority\",\"lockMs\",\"ttlMs\",\"delayMs\",\"keepDeadMs\"},\"workers\":[{\"member\",\"client\",",
             "  \"host\"}],\"partitions\":[{\"topic\",\"partition\",\"ready\",\"inFlight\",\"retrying\",\"oldestAgeMs\",",
-            "  \"deletedUnread\"}],\"ignoredHeaders\":[{\"reason\",\"cause\",\"advice\"}]}"
+            "  \"deletedUnread\"}],\"ignoredHeaders\":[{\"reason\",\"cause\",\"advice\"}]}, and \"warnings\" if there are any"
         })
 final class QueueDescribe extends QueueCommand {
 
@@ -47,6 +47,8 @@ final class QueueDescribe extends QueueCommand {
         }
         out().println("");
         QueueText.settings(queue).forEach(out()::println);
+        for (var warning : queue.warnings())
+            out().println(QueueText.line("warning", context().replaceProgramName(warning)));
         out().println("");
         printWorkers(Objects.requireNonNullElse(queue.workers(), List.of()));
         printPartitions(queue.partitions(), nowMs);

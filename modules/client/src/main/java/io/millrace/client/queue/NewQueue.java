@@ -7,12 +7,24 @@ import org.jspecify.annotations.Nullable;
 /// @param topic      an existing topic or view to read; null for a new topic with the name of the queue
 /// @param partitions of the new topic; null for the cluster's default
 /// @param replicas   likewise
+/// @param keepsFinishedJobs whether the new topic is to keep them, even if it has no other readers
 public record NewQueue(
         String name,
         @Nullable String topic,
         @Nullable Integer partitions,
         @Nullable Integer replicas,
-        QueueSettings settings) {
+        QueueSettings settings,
+        boolean keepsFinishedJobs) {
+
+    /// A queue that deletes its finished jobs, unless others may need them.
+    public NewQueue(
+            String name,
+            @Nullable String topic,
+            @Nullable Integer partitions,
+            @Nullable Integer replicas,
+            QueueSettings settings) {
+        this(name, topic, partitions, replicas, settings, false);
+    }
 
     /// The topic that the queue reads.
     public String topicName() {

@@ -5,12 +5,14 @@ import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.queue.QueueSource.Claim;
 import io.millrace.client.topic.AddPartitions;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.access.Operation;
 import io.millrace.wire.FirstUse;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,15 +46,17 @@ public final class QueueCreation {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-    /// @param isNew    false if the queue existed already
-    /// @param warnings what the user should know, as parts of sentences
-    public record Result(boolean isNew, List<String> warnings) {}
+    /// @param isNew     false if the queue existed already
+    /// @param isChanged whether a part was created or changed
+    /// @param warnings  what the user should know, as parts of sentences
+    public record Result(boolean isNew, boolean isChanged, List<String> warnings) {}
 
     private final NewQueue wanted;
     private final QueueParts parts;
     private final QueueSource source;
     private final DeadLetterTopic deadLetters;
     private final boolean isDeadLetterTopicAutomatic;
+    private final boolean mayAddPartitions;
 
     private QueueCreation(RequestSender kafka, NewQueue wanted, Plan earlier) throws IOException, InterruptedException {
         var name = wanted.name();
@@ -71,6 +75,8 @@ public final class QueueCreation {
         this.source = QueueSource.find(kafka, parts, wanted, topicsOf(earlier));
         this.deadLetters = DeadLetterTopic.find(kafka, parts);
         this.isDeadLetterTopicAutomatic = DeadLetterTopic.isCreatedByCluster(kafka);
+        this.mayAddPartitions = source.claim() == Claim.TAKE_OVER
+                || (source.claim() == Claim.SHARE && QueueSource.isAllowed(kafka, Operation.ALTER, name));
     }
 
     /// Runs the [#plan], and plans again if a producer or another creation makes one of its topics first.
@@ -80,10 +86,10 @@ public final class QueueCreation {
             var plan = creation.plan();
             try {
                 plan.run(kafka);
-                return new Result(creation.isNew(), plan.warnings());
+                return new Result(creation.isNew(), !plan.steps().isEmpty(), plan.warnings());
             } catch (ClientException e) {
                 boolean isOvertaken = e.is(Errors.TOPIC_ALREADY_EXISTS)
-                        || (e.is(Errors.INVALID_PARTITIONS) && creation.source.isUnclaimed());
+                        || (e.is(Errors.INVALID_PARTITIONS) && creation.mayAddPartitions);
                 if (!isOvertaken || attempt == MAX_ATTEMPTS) throw e;
             }
             Thread.sleep(RETRY_DELAY);
@@ -117,9 +123,11 @@ public final class QueueCreation {
         boolean hasBegun = begun != null
                 && (begun.containsAll(source.topic().leaders().keySet())
                         || !parts.workers().isEmpty());
-        return (isNew() && source.isShared() ? keptTopic() : Plan.of())
-                .then(isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : Plan.of())
-                .then(wanted.topic() == null ? ownTopic() : sharedTopic())
+        var group = isNew() ? Plan.of(ChangeSettings.ofGroup(wanted.name(), groupConfig())) : Plan.of();
+        var topic = wanted.topic() == null ? ownTopic() : sharedTopic();
+        // with the settings of its group, a queue on a topic that others read may count as complete
+        boolean isTopicFirst = source.claim() == Claim.SHARE || source.claim() == Claim.READ;
+        return (isTopicFirst ? topic.then(group) : group.then(topic))
                 .then(deadLetters.creation(wanted, source.maxBytes(), isDeadLetterTopicAutomatic))
                 .then(hasBegun ? Plan.of() : Plan.of(new BeginReading(wanted.name(), wanted.topicName())));
     }
@@ -134,7 +142,7 @@ public final class QueueCreation {
     /// A group that only its workers have made is no queue yet.
     private boolean isNew() {
         return !parts.begun().containsKey(wanted.topicName())
-                || source.isUnclaimed()
+                || source.claim() == Claim.TAKE_OVER
                 || (parts.config().isKnown() && !parts.isConfigured());
     }
 
@@ -144,10 +152,7 @@ public final class QueueCreation {
             throw conflict(
                     "queue %s exists, and reads %s".formatted(name, String.join(", ", parts.topics())),
                     "choose another name, or see: millrace queue describe " + name);
-        if (wanted.topic() == null
-                && source.exists()
-                && source.claim() == QueueSource.Claim.NONE
-                && !parts.owns(source.config()))
+        if (wanted.topic() == null && source.exists() && source.claim() == Claim.NONE && !parts.owns(source.config()))
             throw conflict(
                     "topic %s exists, and was not made for a queue".formatted(name),
                     "choose another name, or read the topic as it is with: millrace queue create %s --topic %s"
@@ -183,38 +188,44 @@ public final class QueueCreation {
         return config;
     }
 
-    /// A record stays until the queue has finished it, however long that takes and whatever the cluster's defaults are.
+    /// Who else has read the topic decides only whether it keeps finished jobs.
     private Plan ownTopic() throws ClientException {
-        if (source.isShared()) return partitions();
+        var name = wanted.name();
         var config = wanted.settings().topicConfig();
-        if (source.exists() && !source.isUnclaimed())
-            return source.config().change(config).then(partitions());
-        config.put(TopicSettings.CLEANUP_POLICY.name(), "delete");
-        config.put(TopicSettings.RETENTION_CONSUMERS.name(), wanted.name());
-        config.put(TopicSettings.RETENTION.name(), Long.toString(QueueSettings.UNLIMITED));
-        config.put(TopicSettings.RETENTION_BYTES.name(), Long.toString(QueueSettings.UNLIMITED));
-        config.put(TopicSettings.DELIVERY_DELAY.name(), "on");
-        if (!source.exists())
-            return Plan.of(
-                    new CreateTopics(new TopicSpec(wanted.name(), wanted.partitions(), wanted.replicas(), config)));
+        boolean isClaimed = source.claim() == Claim.TAKE_OVER || source.claim() == Claim.SHARE;
+        if (source.exists() && !isClaimed)
+            return source.config().change(config).then(partitions()).then(new Plan(List.of(), warningsOfOwnTopic()));
+        boolean keepsFinishedJobs = wanted.keepsFinishedJobs() || source.claim() == Claim.SHARE;
+        config.putAll(QueueRetention.settings(name, keepsFinishedJobs));
+        var warnings = new ArrayList<String>();
+        if (keepsFinishedJobs) warnings.add(QueueRetention.growthWarning(name));
+        if (!source.exists()) {
+            var topic = new TopicSpec(name, wanted.partitions(), wanted.replicas(), config);
+            return new Plan(List.of(new CreateTopics(topic)), warnings);
+        }
         if (wanted.replicas() != null)
             config.put(
                     TopicSettings.REPLICATION_FACTOR.name(), wanted.replicas().toString());
-        var warning = "a client has used topic %s first; from now on it deletes the records that the queue has finished"
-                .formatted(wanted.name());
-        return partitions().then(new Plan(List.of(ChangeSettings.ofTopic(wanted.name(), config)), List.of(warning)));
+        if (!keepsFinishedJobs)
+            warnings.add(
+                    "a client has used topic %s first; from now on it deletes the records that the queue has finished"
+                            .formatted(name));
+        return partitions().then(new Plan(List.of(ChangeSettings.ofTopic(name, config)), warnings));
     }
 
-    /// A topic that others may read keeps its retention. Its changes precede the settings of the group, with which
-    /// the queue may count as complete.
-    private Plan keptTopic() {
-        var warning =
-                ("other clients may have read topic %1$s, so it keeps its replicas and its retention: finished jobs"
-                                + " stay, and unfinished jobs expire with them; if only the queue needs the records, type:"
-                                + " millrace config set retention.consumers=%1$s retention.ms=-1 cleanup.policy=delete"
-                                + " retention.bytes=-1 delivery.delay=on --topic %1$s")
-                        .formatted(wanted.name());
-        return source.config().change(wanted.settings().topicConfig()).then(new Plan(List.of(), List.of(warning)));
+    /// For an existing topic whose retention stays as it is.
+    private List<String> warningsOfOwnTopic() {
+        var name = wanted.name();
+        var warnings = new ArrayList<>(source.warnings(name));
+        if (source.claim() == Claim.READ && !QueueRetention.isChosen(source.config()))
+            warnings.add("you may not change the settings of topic %s; let an administrator repeat this creation"
+                    .formatted(name));
+        if (!parts.isConfigured() && QueueRetention.keepsFinishedJobs(name, source.config()))
+            warnings.add(
+                    ("jobs that an earlier queue has finished in topic %1$s are delivered again; to skip all its jobs,"
+                                    + " type: millrace queue purge %1$s")
+                            .formatted(name));
+        return warnings;
     }
 
     /// Nobody has chosen the partitions of a topic that its first use has created, so they are no conflict.
@@ -222,8 +233,9 @@ public final class QueueCreation {
         int present = source.topic().leaders().size();
         if (wanted.partitions() == null || wanted.partitions() == present) return Plan.of();
         // the keys of the jobs that it has would move
-        boolean isOrdered = "key".equals(wanted.settings().order());
-        if (source.isUnclaimed() && !isOrdered && wanted.partitions() > present)
+        boolean isOrdered = "key".equals(wanted.settings().order())
+                || (!isNew() && "key".equals(parts.config().text(GroupSettings.SHARE_ORDER)));
+        if (mayAddPartitions && !isOrdered && wanted.partitions() > present)
             return Plan.of(new AddPartitions(wanted.name(), present, wanted.partitions()));
         var detail = "topic %s exists with another number of partitions: %d".formatted(wanted.name(), present);
         var advice = "add partitions with: millrace topic alter %s --partitions N".formatted(wanted.name());
@@ -238,10 +250,7 @@ public final class QueueCreation {
         boolean isIgnored = !consumers.isEmpty()
                 && !consumers.contains(wanted.name())
                 && !consumers.contains(TopicSettings.ALL_CONSUMERS);
-        var warnings = new ArrayList<String>();
-        if (isNew() && !Objects.equals(config.number(TopicSettings.RETENTION), QueueSettings.UNLIMITED))
-            warnings.add("the retention of topic %s also deletes records that the queue has not finished"
-                    .formatted(config.name()));
+        var warnings = new ArrayList<>(source.warnings(wanted.name()));
         if (isNew() && parts.begun().containsKey(wanted.topicName()))
             warnings.add("workers have begun already, perhaps after the first record; to go back, stop them and type:"
                     + " millrace group reset-offsets %s --to earliest --execute".formatted(wanted.name()));

@@ -45,7 +45,13 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         }
         var own = parts.ownTopic(kafka);
         if (parts.ownsAlone(own) && parts.hasMade(own)) deleted.add(name);
-        return of(parts, topics, deleted);
+        var warnings = new ArrayList<String>();
+        if (QueueRetention.keepsFinishedJobs(name, own))
+            warnings.add(("topic %1$s stays for other readers, with the retention that the queue gave it, and a new"
+                            + " queue of this name would deliver its finished jobs again; if nobody needs them, type:"
+                            + " millrace topic delete %1$s")
+                    .formatted(name));
+        return of(parts, topics, deleted, warnings);
     }
 
     /// A dead-letter topic that somebody has chosen may serve other applications, too.
@@ -59,7 +65,8 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
                 .isPresent();
     }
 
-    private static QueueDeletion of(QueueParts parts, List<ResourceConfig> topics, List<String> deleted) {
+    private static QueueDeletion of(
+            QueueParts parts, List<ResourceConfig> topics, List<String> deleted, List<String> warnings) {
         var name = parts.name();
         var steps = new ArrayList<Step>(List.of(new RequireNoWorkers(name)));
         var kept = new TreeSet<String>();
@@ -72,7 +79,7 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         for (var setting : parts.config().ownNames()) defaults.put(setting, null);
         if (!defaults.isEmpty()) steps.add(ChangeSettings.ofGroup(name, defaults));
         if (parts.group() != null) steps.add(new DeleteGroup(name));
-        return new QueueDeletion(Plan.of(steps), deleted, List.copyOf(kept));
+        return new QueueDeletion(new Plan(steps, warnings), deleted, List.copyOf(kept));
     }
 
     /// A worker may join while the user is asked for confirmation.

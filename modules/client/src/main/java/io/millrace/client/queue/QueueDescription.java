@@ -9,23 +9,25 @@ import org.jspecify.annotations.Nullable;
 /// @param deadLetterTopic null if the queue has none, or it is unknown. It may be created with the first dead letter
 /// @param workers         null if they are unknown. A node is one worker for all its clients of HTTP
 /// @param partitions      of all topics that the queue reads
+/// @param warnings        what the user should know of the retention of these topics, as parts of sentences
 public record QueueDescription(
         String name,
         @Nullable String deadLetterTopic,
         QueueSettings settings,
         @Nullable List<GroupDescription.Member> workers,
         List<QueuePartition> partitions,
-        QueueCounts counts) {
+        QueueCounts counts,
+        List<String> warnings) {
 
     /// A queue of which only the name is known.
     static QueueDescription unknown(String name) {
         return new QueueDescription(
-                name, null, QueueSettings.NONE, null, List.of(), QueueCounts.of(List.of(), null, null));
+                name, null, QueueSettings.NONE, null, List.of(), QueueCounts.of(List.of(), null, null), List.of());
     }
 
     QueueDescription withDelayed(@Nullable Long delayed) {
         var newCounts = QueueCounts.of(partitions, delayed, counts.dead());
-        return new QueueDescription(name, deadLetterTopic, settings, workers, partitions, newCounts);
+        return new QueueDescription(name, deadLetterTopic, settings, workers, partitions, newCounts, warnings);
     }
 
     /// The topics and views that the queue reads.

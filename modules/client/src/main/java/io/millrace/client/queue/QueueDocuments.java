@@ -26,7 +26,7 @@ public record QueueDocuments(FieldNames names, long nowMs) {
                 .map(this::header)
                 .toList();
         var partitions = queue.partitions().stream().map(this::partition).toList();
-        return summary(queue)
+        var fields = summary(queue)
                 .put("dead_letter_topic", queue.deadLetterTopic())
                 .put("ignored_headers", ignored)
                 .put("settings", settings(queue.settings()))
@@ -35,8 +35,9 @@ public record QueueDocuments(FieldNames names, long nowMs) {
                         workers == null
                                 ? null
                                 : workers.stream().map(this::worker).toList())
-                .put("partitions", partitions)
-                .values();
+                .put("partitions", partitions);
+        if (!queue.warnings().isEmpty()) fields.put("warnings", queue.warnings());
+        return fields.values();
     }
 
     private FieldNames.Fields summary(QueueDescription queue) {

@@ -146,7 +146,8 @@ record QueueParts(
 
     /// Whether a topic is the queue's own: it has the name of the queue, and keeps its records for the queue.
     boolean owns(ResourceConfig topic) {
-        return topic.name().equals(name) && topic.consumers().contains(name);
+        return (topic.name().equals(name) && topic.consumers().contains(name))
+                || QueueRetention.keepsFinishedJobs(name, topic);
     }
 
     /// Whether it also has the settings that a creation gives it. Otherwise it may be a shared topic of that name.
@@ -156,7 +157,7 @@ record QueueParts(
                         .containsAll(List.of(TopicSettings.DELIVERY_DELAY.name(), TopicSettings.CLEANUP_POLICY.name()));
     }
 
-    /// Whether it also keeps its records for no other group.
+    /// Whether it also keeps its records for nobody else. Only then may the queue delete them.
     boolean ownsAlone(ResourceConfig topic) {
         return owns(topic) && topic.consumers().size() == 1;
     }

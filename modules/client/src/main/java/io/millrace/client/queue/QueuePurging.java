@@ -33,12 +33,18 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
     public static QueuePurging prepare(RequestSender kafka, String name) throws IOException, InterruptedException {
         var parts = QueueParts.require(kafka, name);
         parts.requireVisibleTopics(kafka);
-        boolean hasOwnTopic = parts.ownsAlone(parts.ownTopic(kafka));
-        long delayed = hasOwnTopic
+        var own = parts.ownTopic(kafka);
+        boolean hasOwnTopic = parts.ownsAlone(own);
+        long delayed = hasOwnTopic || QueueRetention.keepsFinishedJobs(name, own)
                 ? DelayedRecordQueries.of(kafka).count(name, Uuid.ZERO_UUID).records()
                 : 0;
         var records = QueueCounts.unfinished(new QueueQueries(kafka).partitions(parts));
-        return new QueuePurging(name, planOf(parts, hasOwnTopic), records, delayed);
+        var plan = planOf(parts, hasOwnTopic);
+        if (hasOwnTopic || delayed == 0) return new QueuePurging(name, plan, records, delayed);
+        var warning = ("the delayed jobs of topic %1$s stay for its other readers, and the queue will get them too; to"
+                        + " drop them for all, type: millrace topic delayed purge %1$s")
+                .formatted(name);
+        return new QueuePurging(name, plan.then(new Plan(List.of(), List.of(warning))), records, 0);
     }
 
     /// Skipping is first: the cluster refuses it if a worker has joined meanwhile.

@@ -12,11 +12,13 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ViewSettings;
+import io.millrace.wire.FirstUse;
 import io.millrace.wire.OtherReadersField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,7 +99,8 @@ public final class QueueQueries {
             var counts = QueueCounts.of(partitions, null, countDeadLetters(parts));
             var deadLetters = parts.deadLetterTopic().orElse(null);
             return new Summary(
-                    new QueueDescription(name, deadLetters, QueueSettings.NONE, parts.workers(), partitions, counts),
+                    new QueueDescription(
+                            name, deadLetters, QueueSettings.NONE, parts.workers(), partitions, counts, List.of()),
                     topics);
         } catch (ClientException | UnansweredException e) {
             LOG.debug("queue {} is not described", name, e);
@@ -111,11 +114,24 @@ public final class QueueQueries {
         var topics = new ArrayList<ResourceConfig>();
         for (var topic : parts.topics()) topics.add(ResourceConfig.ofTopic(kafka, topic));
         var deadLetters = DeadLetterTopic.find(kafka, parts);
-        var topicConfig = topics.size() == 1 ? sourceOf(topics.getFirst()) : ResourceConfig.NONE;
+        var sources = new ArrayList<ResourceConfig>();
+        for (var topic : topics) sources.add(sourceOf(topic));
+        var topicConfig = sources.size() == 1 ? sources.getFirst() : ResourceConfig.NONE;
         var settings = QueueSettings.of(parts.config(), topicConfig, deadLetters.retentionMs());
         var partitions = partitions(parts);
         var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
-        return new QueueDescription(name, deadLetters.name(), settings, parts.workers(), partitions, counts);
+        return new QueueDescription(
+                name, deadLetters.name(), settings, parts.workers(), partitions, counts, warnings(name, sources));
+    }
+
+    private List<String> warnings(String queue, List<ResourceConfig> sources) throws IOException, InterruptedException {
+        var warnings = new LinkedHashSet<String>();
+        for (var source : sources) {
+            if (!source.isKnown()) continue;
+            var id = QueueTopic.find(kafka, source.name()).id();
+            warnings.addAll(QueueRetention.warnings(queue, source, FirstUse.hasCreated(id)));
+        }
+        return List.copyOf(warnings);
     }
 
     private ResourceConfig sourceOf(ResourceConfig topic) throws IOException, InterruptedException {
@@ -155,10 +171,11 @@ public final class QueueQueries {
         if (!parts.hasMade(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
         var partitions = TopicMetadata.require(kafka, name).partitions();
         int replicas = partitions.getFirst().replicaNodes().size();
-        return Optional.of(new NewQueue(name, null, partitions.size(), replicas, settings));
+        return Optional.of(new NewQueue(
+                name, null, partitions.size(), replicas, settings, QueueRetention.keepsFinishedJobs(name, config)));
     }
 
-    /// Whether a queue cannot make the topic of its name its own, because other clients may have read it first.
+    /// Whether the topic of a queue's name was created by its first use, and lacks the settings of a queue.
     public boolean sharesTopicOfItsName(String name) throws IOException, InterruptedException {
         return QueueSource.isSharedBy(kafka, QueueParts.find(kafka, name));
     }

@@ -3,11 +3,17 @@ package io.millrace.client.queue;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.access.Operation;
 import io.millrace.wire.FirstUse;
+import io.millrace.wire.OtherReadersField;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The topic or view that a new queue is to read, as it is before the creation.
@@ -26,10 +32,23 @@ record QueueSource(
     enum Claim {
         /// Nobody else has read the topic, so it becomes the queue's own.
         TAKE_OVER,
-        /// Somebody else may need the records, so the queue reads them and deletes none.
+        /// Somebody else may need the records, so the topic becomes the queue's own, but keeps finished jobs.
         SHARE,
+        /// The queue reads the topic as it is: somebody has chosen its retention since the queue was created,
+        /// or the user may not change it.
+        READ,
         /// It is no such topic, or belongs to the queue or to somebody else already.
-        NONE
+        NONE;
+
+        /// The claim to a topic whose retention nobody has chosen.
+        ///
+        /// @param others    empty if the cluster does not tell
+        /// @param isCreated whether the queue exists. Others may have committed offsets since its creation
+        static Claim of(Optional<OtherReadersField.Answer> others, boolean isCreated) {
+            if (others.isEmpty()) return SHARE;
+            if (others.get().hasConsumerGroups() || others.get().hasQueues()) return isCreated ? SHARE : NONE;
+            return others.get().mayHaveConsumers() ? SHARE : TAKE_OVER;
+        }
     }
 
     /// @param planned the topics that earlier steps create, by name
@@ -53,29 +72,29 @@ record QueueSource(
 
     private static Claim claim(RequestSender kafka, QueueParts parts, ResourceConfig config)
             throws IOException, InterruptedException {
-        if (config.ownNames().stream().noneMatch(own -> own.startsWith("retention.") || own.startsWith("cleanup."))) {
-            var others =
-                    QueueParts.otherReaders(kafka, parts.name(), parts.name()).orElse(null);
-            if (others != null && !others.hasConsumerGroups() && !others.hasQueues())
-                return others.mayHaveConsumers() ? Claim.SHARE : Claim.TAKE_OVER;
-        }
-        // a creation can be repeated after the other readers have committed offsets, or have set a retention
-        boolean isCreated = parts.isConfigured() && parts.begun().containsKey(parts.name());
-        return isCreated && !parts.owns(config) ? Claim.SHARE : Claim.NONE;
+        var name = parts.name();
+        if (parts.owns(config)) return Claim.NONE;
+        boolean isCreated = parts.isConfigured() && parts.begun().containsKey(name);
+        if (QueueRetention.isChosen(config)) return isCreated ? Claim.READ : Claim.NONE;
+        var claim = Claim.of(QueueParts.otherReaders(kafka, name, name), isCreated);
+        return claim == Claim.SHARE && !isAllowed(kafka, Operation.ALTER_CONFIGS, name) ? Claim.READ : claim;
     }
 
-    /// Whether the topic with the name of a queue stands in for its own topic, see [Claim#SHARE].
+    static boolean isAllowed(RequestSender kafka, Operation operation, String topic)
+            throws IOException, InterruptedException {
+        return PermissionCheck.missing(kafka, List.of(Permission.onTopic(operation, topic)))
+                .isEmpty();
+    }
+
+    /// Whether the topic with the name of a queue stands in for its own topic, and lacks the settings of one.
     static boolean isSharedBy(RequestSender kafka, QueueParts parts) throws IOException, InterruptedException {
         return FirstUse.hasCreated(QueueTopic.find(kafka, parts.name()).id())
-                && claim(kafka, parts, parts.ownTopic(kafka)) == Claim.SHARE;
+                && claim(kafka, parts, parts.ownTopic(kafka)) != Claim.NONE;
     }
 
-    boolean isUnclaimed() {
-        return claim == Claim.TAKE_OVER;
-    }
-
-    boolean isShared() {
-        return claim == Claim.SHARE;
+    /// See [QueueRetention#warnings].
+    List<String> warnings(String queue) {
+        return QueueRetention.warnings(queue, config, FirstUse.hasCreated(topic.id()));
     }
 
     private static ResourceConfig configOf(RequestSender kafka, String topic, Map<String, TopicSpec> planned)

@@ -10,6 +10,7 @@ import {STATES, figure, lossBadge, oldest, queueLink, stallList} from './queues.
 import {delayedTab} from './delayed.js';
 import {deadLettersTab} from './dead-letters.js';
 import {openPlan} from './plan.js';
+import {command} from './command.js';
 
 /// Each tab fills its element, and returns a function that shows a new description of the queue.
 const TABS = {'': ['Overview', overviewTab], delayed: ['Delayed', delayedTab], dead: ['Dead letters', deadLettersTab]};
@@ -30,7 +31,7 @@ export async function show(container, {parts, signal, fail}) {
     const queue = await get(path`queues/${name}`, {}, signal);
     replace(summary, plural(queue.workers.length, 'worker'), queue.topics.map(topic => [' · reads ', anchor(link(topic), topic)]),
       lossBadge(queue.deleted_unread));
-    replace(stalls, stallList(queue.stalls));
+    replace(stalls, stallList(queue.stalls), queue.warnings?.map(text => paragraph(command(text))));
     replace(tiles,
       Object.entries(STATES).map(([state, title]) => h('div', {'data-state': state}, term(title, figure(queue[state])))),
       tile('Oldest', oldest(queue)));
