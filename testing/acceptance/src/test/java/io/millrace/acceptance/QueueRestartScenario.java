@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /// A node restarts between the first job and the creation of its queue, so nobody knows who has read the topic.
 @Tag("full")
+@Tag("queues")
 @MillraceOnly("Kafka has no queues")
 class QueueRestartScenario {
 

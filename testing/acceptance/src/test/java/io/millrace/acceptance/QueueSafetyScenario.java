@@ -268,7 +268,9 @@ class QueueSafetyScenario {
         run("apply -f " + file);
         assertEquals(7, root.get("queues/stock").at("/settings/retries").asInt());
         write("stock", "later", "'deliver-after': '2h'");
-        assertTrue(notes("queue purge stock --yes").contains("topic delayed purge stock"));
+        assertEquals(1, root.get("queues/stock").get("delayed").asInt());
+        run("queue purge stock --yes");
+        assertEquals(0, root.get("queues/stock").get("delayed").asInt());
         assertEquals(0, root.get("queues/stock").get("ready").asInt());
         assertTrue(notes("queue delete stock --yes").contains("topic delete stock"));
         assertTrue(notes("queue create stock").contains("delivered again"));

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Drops all records that a queue has not finished. Its dead letters stay.
 ///
 /// The records of a topic that the queue has for itself are deleted, with the delayed records. In other topics the
-/// group skips them, for which it must have no workers. Their delayed records stay.
+/// group skips them, for which it must have no workers. Their delayed records stay, unless the topic is the
+/// queue's own and only keeps finished jobs for other readers.
 ///
 /// @param records those that are not finished when the plan is made; null if their number is not known
 /// @param delayed those that are not due then
@@ -40,11 +41,8 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
                 : 0;
         var records = QueueCounts.unfinished(new QueueQueries(kafka).partitions(parts));
         var plan = planOf(parts, hasOwnTopic);
-        if (hasOwnTopic || delayed == 0) return new QueuePurging(name, plan, records, delayed);
-        var warning = ("the delayed jobs of topic %1$s stay for its other readers, and the queue will get them too; to"
-                        + " drop them for all, type: millrace topic delayed purge %1$s")
-                .formatted(name);
-        return new QueuePurging(name, plan.then(new Plan(List.of(), List.of(warning))), records, 0);
+        if (!hasOwnTopic && delayed > 0) plan = plan.then(Plan.of(new DropDelayed(name)));
+        return new QueuePurging(name, plan, records, delayed);
     }
 
     /// Skipping is first: the cluster refuses it if a worker has joined meanwhile.
@@ -87,6 +85,29 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
         public void run(RequestSender kafka) throws IOException, InterruptedException {
             var ends = QueueTopic.find(kafka, topic).offsets(kafka, OffsetLookup.LATEST);
             SetOffsets.ofShareGroup(queue, topic, ends).run(kafka);
+        }
+    }
+
+    private record DropDelayed(String topic) implements Step {
+
+        @Override
+        public String description() {
+            return "delete the delayed records of topic " + topic;
+        }
+
+        @Override
+        public List<Permission> permissions() {
+            return List.of(Permission.onTopic(Operation.DELETE, topic));
+        }
+
+        @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.DelayedRecordsDeleted(topic));
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            DelayedRecordQueries.of(kafka).purge(topic, Uuid.ZERO_UUID);
         }
     }
 

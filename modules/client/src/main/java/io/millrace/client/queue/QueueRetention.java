@@ -74,8 +74,8 @@ final class QueueRetention {
     /// For a topic that [keeps finished jobs][#keepsFinishedJobs].
     static String growthWarning(String queue) {
         return ("other clients may have read topic %1$s, so it keeps finished jobs and grows without limit; to"
-                        + " delete them, name the queue and every group that needs them, with commas between:"
-                        + " millrace config set retention.consumers=%1$s --topic %1$s")
+                        + " delete them, name the queue and every other group or queue that needs them:"
+                        + " millrace config set retention.consumers=%1$s[,GROUP...] --topic %1$s")
                 .formatted(queue);
     }
 }
