@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// printed for all other records, and `group describe --json` for the groups. 9677a8e is release 0.1.
 /// 1c087a8 is release 0.2, and has also stored something with each feature that it added.
 /// So has a18a764, release 0.3, whose archives also contain its `bucket`.
-/// 5f0c0e3, release 0.4, has stored the same, and its partitions were dormant.
+/// 5f0c0e3 and 159a626, releases 0.4 and 0.5, have stored the same, and their partitions were dormant.
 @Tag("full")
 @Tag("upgrades")
 @MillraceOnly("the data directories are Millrace's")
@@ -79,8 +79,11 @@ class ReleasedDataScenario {
     }
 
     @ParameterizedTest
-    @CsvSource({"a18a764, stopped, 0", "a18a764, killed, 500", "5f0c0e3, stopped, 0", "5f0c0e3, killed, 500"})
-    @Tag("full")
+    @CsvSource({
+        "a18a764, stopped, 0", "a18a764, killed, 500",
+        "5f0c0e3, stopped, 0", "5f0c0e3, killed, 500",
+        "159a626, stopped, 0", "159a626, killed, 500"
+    })
     void whatTheFeaturesOfLaterReleasesStoredCanBeRead(
             String release, String state, int lateRecords, @TempDir Path store) throws IOException {
         var expected = Files.readAllLines(RELEASED.resolve(release).resolve("expected.json"));
@@ -120,7 +123,6 @@ class ReleasedDataScenario {
 
     @ParameterizedTest
     @ValueSource(strings = {"9677a8e", "1c087a8"})
-    @Tag("full")
     void theRecordsAreTieredAfterTheUpgrade(String release, @TempDir Path store) throws IOException {
         var expected = Files.readAllLines(RELEASED.resolve(release).resolve("expected.json"));
         var settings = TieredTopic.nodeSettings("file://" + store, release.equals("9677a8e") ? Map.of() : WITH_ACLS);
@@ -220,7 +222,6 @@ class ReleasedDataScenario {
     /// The cluster stays at the feature level of the released version until it is raised. Everything can be read
     /// before and after that, and through any node.
     @Test
-    @Tag("full")
     void aNewerNodeJoinsAndTheClusterIsUpgraded() throws IOException {
         var expected = Files.readAllLines(RELEASED.resolve("9677a8e/expected.json"));
         try (var broker = BrokerProcess.startWithData(RELEASED.resolve("9677a8e/stopped.tar.gz"), Map.of())) {
