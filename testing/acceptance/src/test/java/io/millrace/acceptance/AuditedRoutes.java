@@ -31,30 +31,23 @@ final class AuditedRoutes {
             "POST /compatibility/subjects/{subject}/versions",
             "POST /compatibility/subjects/{subject}/versions/{version}");
 
-    /// The routes that the previous release lacks, so that `requests.txt` cannot have them.
-    private static final List<String> UNRELEASED = List.of(
-            "POST /api/v1/topics {\"name\":\"emptied\"}",
-            "DELETE /api/v1/topics/emptied/messages",
-            "PATCH /api/v1/quotas {\"user\":\"audited\",\"name\":\"producer_byte_rate\",\"limit\":1024}");
-
     private static final Pattern LINE = Pattern.compile("AuditLog: \\{\"time\":\"([^\"]+)\".*\"client\":\"http\"");
 
-    private record Sent(String request, long startMs, long endMs) {}
+    private record Sent(ScriptedRequest request, long startMs, long endMs) {}
 
     private final List<Sent> sent = new ArrayList<>();
 
     /// The node writes its log in the background, so lines are matched with requests by their times.
     void onReply(ScriptedRequest request, long startMs) {
-        sent.add(new Sent(request.text(), startMs, System.currentTimeMillis()));
+        sent.add(new Sent(request, startMs, System.currentTimeMillis()));
     }
 
-    void sendUnreleased(ScriptedUser user) {
-        for (var text : UNRELEASED) {
-            var request = new ScriptedRequest(text, "unreleased", "status 20", List.of());
-            long startMs = System.currentTimeMillis();
-            user.send(request);
-            onReply(request, startMs);
-        }
+    /// Returns when the node has logged all requests so far, which it does in their order.
+    static void awaitLog(ScriptedUser user) {
+        user.node().run("topic", "create", "audited");
+        Await.until(
+                "the last audit line",
+                () -> user.logs().stream().anyMatch(line -> line.contains("AuditLog") && line.contains("audited")));
     }
 
     /// The routes of this build that lack a line.
@@ -72,8 +65,7 @@ final class AuditedRoutes {
                 .filter(subject -> subject.startsWith(DeclaredInterface.ROUTE))
                 .map(subject -> subject.substring(DeclaredInterface.ROUTE.length()))
                 .filter(route -> !route.startsWith("GET ") && !WITHOUT_LINE.contains(route))
-                .filter(route -> logged.stream()
-                        .noneMatch(request -> request.matches(route.replaceAll("\\{\\w+}", "[^/? ]+") + "([? ].*)?")))
+                .filter(route -> logged.stream().noneMatch(request -> request.calls(route)))
                 .toList();
     }
 }

@@ -44,8 +44,7 @@ final class DeclaredInterface {
     }
 
     Answers list(BrokerProcess node) throws IOException, ReflectiveOperationException {
-        var answers = new Answers();
-        addCommand(program, answers);
+        var answers = commands();
         addRestRoutes(HttpApi.of(node).description().document(), answers);
         addRegistryRoutes(answers);
         addSettings(answers);
@@ -58,6 +57,13 @@ final class DeclaredInterface {
         var command = program;
         for (var word : arguments) command = command.getSubcommands().getOrDefault(word, command);
         return command.getCommandSpec().optionsMap().containsKey(option);
+    }
+
+    /// The commands with their options, which takes no node.
+    Answers commands() {
+        var answers = new Answers();
+        addCommand(program, answers);
+        return answers;
     }
 
     private static void addCommand(CommandLine command, Answers answers) {

@@ -11,8 +11,14 @@ import java.util.Map;
 /// Provides the distributions of earlier releases, which `testing/build-release` builds once and keeps.
 final class Releases {
 
-    /// The commit of the latest release, 0.4.
-    static final String PREVIOUS = "5f0c0e3";
+    /// The commit of the latest release, 0.5.
+    static final String PREVIOUS = "159a626";
+
+    /// The commit of release 0.4, the latest whose feature level is below that of this build.
+    static final String WITH_LOWER_LEVEL = "5f0c0e3";
+
+    /// The releases whose programs must work with this build, the oldest first.
+    static final List<String> COMPARED = List.of("5f0c0e3", PREVIOUS);
 
     /// Creating start-up caches for a release takes longer than they save in a few starts.
     static final Map<String, String> ENVIRONMENT = Map.of("MILLRACE_AOT", "off");

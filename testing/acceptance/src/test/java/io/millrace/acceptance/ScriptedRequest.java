@@ -4,18 +4,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A command or an HTTP request of `requests.txt`, whose first lines describe the format.
 ///
-/// @param section the heading above it
-/// @param until   what its output has to contain, or else it is repeated; a regular expression
-/// @param varying the JSON fields whose values depend on timing
-record ScriptedRequest(String text, String section, String until, List<String> varying) {
+/// @param section  the heading above it
+/// @param until    what its output has to contain, or else it is repeated; a regular expression
+/// @param varying  the JSON fields whose values depend on timing
+/// @param values   the JSON fields whose values are compared too
+/// @param releases those of [Releases#COMPARED] that know it
+record ScriptedRequest(
+        String text, String section, String until, List<String> varying, List<String> values, List<String> releases) {
 
-    private static final String VARYING = "VARYING ";
+    static final String TERMINAL = "terminal";
+
+    private static final Pattern DIRECTIVE = Pattern.compile("(VARYING|VALUES|SINCE) (.+)");
     private static final String SECTION_MARK = "  # ";
     private static final Pattern ALTERNATIVES = Pattern.compile("<([^<>]*)>");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
@@ -25,18 +31,33 @@ record ScriptedRequest(String text, String section, String until, List<String> v
     static List<ScriptedRequest> readAll(Path file) throws IOException {
         var requests = new ArrayList<ScriptedRequest>();
         var section = "";
-        var varying = List.<String>of();
+        var directives = new HashMap<String, List<String>>();
         for (var line : Files.readAllLines(file)) {
             if (line.startsWith("## ")) section = line.substring(3);
-            if (line.isBlank()) varying = List.of();
-            if (line.startsWith(VARYING))
-                varying = List.of(line.substring(VARYING.length()).split(" ", -1));
-            if (line.isBlank() || line.startsWith("#") || line.startsWith(VARYING)) continue;
+            if (line.isBlank()) directives.clear();
+            if (line.isBlank() || line.startsWith("#")) continue;
+            var directive = DIRECTIVE.matcher(line);
+            if (directive.matches()) {
+                directives.put(directive.group(1), List.of(directive.group(2).split(" ", -1)));
+                continue;
+            }
             var parts = line.split(" +UNTIL ", 2);
+            var until = parts.length == 2 ? parts[1] : "";
+            var varying = directives.getOrDefault("VARYING", List.of());
+            var values = directives.getOrDefault("VALUES", List.of());
+            var releases = releasesSince(
+                    directives.getOrDefault("SINCE", Releases.COMPARED).getFirst());
             for (var text : expand(parts[0]).toList())
-                requests.add(new ScriptedRequest(text, section, parts.length == 2 ? parts[1] : "", varying));
+                requests.add(new ScriptedRequest(text, section, until, varying, values, releases));
         }
         return requests;
+    }
+
+    private static List<String> releasesSince(String first) {
+        if (first.equals("unreleased")) return List.of();
+        int index = Releases.COMPARED.indexOf(first);
+        if (index < 0) throw new IllegalArgumentException(first + " is none of " + Releases.COMPARED);
+        return Releases.COMPARED.subList(index, Releases.COMPARED.size());
     }
 
     private static Stream<String> expand(String text) {
@@ -60,6 +81,16 @@ record ScriptedRequest(String text, String section, String until, List<String> v
                 .results()
                 .map(word -> word.group(word.group(1) == null ? 0 : 1))
                 .toList();
+    }
+
+    /// Whether it calls a command, such as `millrace topic list`, or a route, such as `GET /subjects/{subject}`.
+    boolean calls(String commandOrRoute) {
+        return text.matches(
+                "(bin/|" + TERMINAL + " )?" + commandOrRoute.replaceAll("\\{\\w+}", "[^/? ]+") + "([? ].*)?");
+    }
+
+    boolean isOnTerminal() {
+        return text.startsWith(TERMINAL + " ");
     }
 
     boolean isReadOnly() {

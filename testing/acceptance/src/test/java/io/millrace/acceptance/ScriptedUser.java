@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -36,6 +35,7 @@ final class ScriptedUser implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<BrokerProcess> otherNodes = new ArrayList<>();
+    private final List<String> earlierLog = new ArrayList<>();
     private final Map<String, String> variables = new HashMap<>();
     private final Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json"));
     private final DeclaredInterface declared;
@@ -49,6 +49,7 @@ final class ScriptedUser implements AutoCloseable {
                 "super.users", "User:ANONYMOUS",
                 "object.store.url", "file://" + Files.createDirectory(scratch.resolve("bucket")),
                 "auto.create.topics.enable", "true",
+                "log.retention.check.interval.ms", "1000",
                 "offsets.topic.num.partitions", "1",
                 "share.coordinator.state.topic.num.partitions", "1",
                 "transaction.state.log.num.partitions", "1"));
@@ -62,9 +63,10 @@ final class ScriptedUser implements AutoCloseable {
 
     /// What all nodes have logged.
     List<String> logs() {
-        return Stream.concat(Stream.of(node), otherNodes.stream())
-                .flatMap(each -> each.log().stream())
-                .toList();
+        var lines = new ArrayList<>(earlierLog);
+        lines.addAll(node.log());
+        otherNodes.forEach(other -> lines.addAll(other.log()));
+        return lines;
     }
 
     /// Sends a request until its reply has what the script waits for.
@@ -89,6 +91,7 @@ final class ScriptedUser implements AutoCloseable {
         return switch (words.getFirst()) {
             case "millrace" -> run(arguments);
             case "bin/millrace" -> launch(arguments);
+            case ScriptedRequest.TERMINAL -> runOnTerminal(arguments.subList(1, arguments.size()));
             case "do" -> act(arguments.getFirst(), arguments.subList(1, arguments.size()));
             default -> request(substitute(request.text()).split(" ", 3));
         };
@@ -100,11 +103,20 @@ final class ScriptedUser implements AutoCloseable {
     }
 
     private ScriptedReply run(List<String> arguments) throws IOException {
+        var run =
+                CliRun.at(node.bootstrap(), new byte[0], withTimeout(arguments).toArray(String[]::new));
+        return ScriptedReply.ofCommand(arguments, run.exitCode(), run.out(), run.err());
+    }
+
+    private ScriptedReply runOnTerminal(List<String> arguments) throws IOException {
+        return ScriptedReply.ofTerminal(arguments, TerminalRun.at(node.bootstrap(), scratch, withTimeout(arguments)));
+    }
+
+    private List<String> withTimeout(List<String> arguments) {
         var all = new ArrayList<>(arguments);
         if (declared.hasOption(arguments, "--timeout") && !arguments.contains("--timeout"))
             all.add("--timeout=" + Await.DEFAULT_TIMEOUT.toSeconds());
-        var run = CliRun.at(node.bootstrap(), new byte[0], all.toArray(String[]::new));
-        return ScriptedReply.ofCommand(arguments, run.exitCode(), run.out(), run.err());
+        return all;
     }
 
     private ScriptedReply launch(List<String> arguments) throws IOException {
@@ -143,11 +155,25 @@ final class ScriptedUser implements AutoCloseable {
                 otherNodes.add(BrokerProcess.start(Map.of()));
                 variables.put("SOURCE", otherNodes.getLast().bootstrap());
             }
+            case "await-lost-records" -> awaitLostRecords(arguments.getFirst());
+            case "restart" -> {
+                node.terminate();
+                earlierLog.addAll(node.log());
+                node.restart();
+            }
             case "join-node" -> otherNodes.add(node.join());
             case "stop-other-node" -> otherNodes.getLast().terminate();
             default -> throw new IllegalArgumentException("unknown action " + action);
         }
         return ScriptedReply.done();
+    }
+
+    private void awaitLostRecords(String group) {
+        var count = Pattern.compile("_deleted_unread_records\\{.*(group|queue)=\"" + group + "\".*} [1-9]");
+        Await.until(
+                "the lost records of " + group,
+                () -> count.matcher(request(new String[] {"GET", "/metrics"}).text())
+                        .find());
     }
 
     private void openTransaction(String id, String topic) throws Exception {

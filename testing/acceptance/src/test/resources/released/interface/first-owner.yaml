@@ -1,0 +1,3 @@
+owner: first
+topics:
+  - name: owned

@@ -1,0 +1,4 @@
+topics:
+  - name: declared.json
+    config:
+      retention.ms: 1800000

@@ -1,0 +1,4 @@
+topics:
+  - name: declared.plain
+    config:
+      retention.ms: 1800000

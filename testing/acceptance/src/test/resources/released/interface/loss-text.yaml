@@ -1,0 +1,4 @@
+topics:
+  - name: declared.text
+    config:
+      retention.ms: 1800000

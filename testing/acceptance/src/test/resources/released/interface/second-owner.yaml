@@ -1,0 +1,5 @@
+owner: second
+topics:
+  - name: owned
+    config:
+      retention.ms: 1800000
