@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Upgrades three nodes of the previous release by the steps of `docs/operate/upgrading.md`, while clients write
+/// Upgrades three nodes of an earlier release by the steps of `docs/operate/upgrading.md`, while clients write
 /// and read. That release has restored the cluster from a backup, and a node goes back to it on the way.
 @Tag("full")
 @Tag("upgrades")
@@ -26,9 +27,11 @@ class RollingUpgradeScenario {
 
     private static final int NODES = 3;
 
-    @Test
-    void noRecordFailsOrIsLostRepeatedOrReordered(@TempDir Path store) throws Exception {
-        var previous = new Millrace(Releases.distribution(Releases.PREVIOUS).resolve("bin/millrace"));
+    /// Only after the older release does `cluster upgrade` have a feature level to raise.
+    @ParameterizedTest
+    @ValueSource(strings = {Releases.PREVIOUS, Releases.WITH_LOWER_LEVEL})
+    void noRecordFailsOrIsLostRepeatedOrReordered(String commit, @TempDir Path store) throws Exception {
+        var previous = new Millrace(Releases.distribution(commit).resolve("bin/millrace"));
         var url = "file://" + store;
         var settings = Map.of("object.store.url", url);
         try (var lost = BrokerProcess.start(previous, settings, BrokerSetup.Detour.NONE)) {
@@ -54,7 +57,7 @@ class RollingUpgradeScenario {
             try (var traffic = new CheckedTraffic(bootstrap)) {
                 traffic.awaitProgress();
                 for (int id = 1; id <= NODES; id++) {
-                    awaitNodesOfPreviousRelease(bootstrap, NODES + 1 - id);
+                    awaitNodesOfRelease(bootstrap, commit, NODES + 1 - id);
                     cluster.awaitHealthy();
                     cluster.stop(id);
                     traffic.awaitProgress();
@@ -70,7 +73,7 @@ class RollingUpgradeScenario {
                     awaitSuccess(bootstrap, "topic", "elect-leaders");
                     traffic.awaitProgress();
                 }
-                awaitNodesOfPreviousRelease(bootstrap, 0);
+                awaitNodesOfRelease(bootstrap, commit, 0);
                 awaitSuccess(bootstrap, "cluster", "upgrade");
                 var api = HttpApi.of(cluster, NODES);
                 Await.until(
@@ -84,13 +87,13 @@ class RollingUpgradeScenario {
         }
     }
 
-    private static void awaitNodesOfPreviousRelease(String bootstrap, int count) {
-        Await.until(count + " nodes of the previous release", () -> {
+    private static void awaitNodesOfRelease(String bootstrap, String release, int count) {
+        Await.until(count + " nodes of " + release, () -> {
             var nodes = new ObjectMapper().readTree(awaitSuccess(bootstrap, "node", "list", "--json"));
             var commits = nodes.findValuesAsText("commit");
             return !commits.contains("null")
                     && commits.stream()
-                                    .filter(commit -> commit.startsWith(Releases.PREVIOUS))
+                                    .filter(commit -> commit.startsWith(release))
                                     .count()
                             == count;
         });

@@ -63,18 +63,20 @@ class SystemTestsScenario {
     }
 
     @Test
-    @Tag("soak")
-    void nothingLeaksUnderTrafficAndFaults() {
-        run("soak", "--minutes", "16");
-    }
-
-    @Test
     @Tag("cluster-faults")
     void noFaultOfAClusterLosesARecord() {
         run("cluster-faults", "--rounds", "5");
     }
 
-    /// [RollingUpgradeScenario] upgrades the previous release.
+    /// It begins with an older release than by default, so that the feature level rises under its traffic.
+    @Test
+    @Tag("soak")
+    void nothingLeaksUnderTrafficAndFaults() {
+        var old = Releases.distribution(Releases.WITH_LOWER_LEVEL);
+        run("soak", "--minutes", "16", "--old", old.toString());
+    }
+
+    /// [RollingUpgradeScenario] upgrades the later releases.
     @ParameterizedTest
     @Tag("rolling-upgrade")
     @ValueSource(strings = {"9677a8e", "1c087a8", "a18a764"})
