@@ -120,8 +120,7 @@ final class ClientPrograms {
     /// Runs an installation step and returns the lines of its output. If it fails, so does the test.
     private static List<String> install(String... command) {
         try (var step = ChildProcess.start(String.join(" ", command), SOURCES, List.of(command))) {
-            assertEquals(
-                    0, step.awaitExit(INSTALL_TIMEOUT), () -> "run .ci/install full\n" + step.transcript());
+            assertEquals(0, step.awaitExit(INSTALL_TIMEOUT), () -> "run .ci/install full\n" + step.transcript());
             return step.lines();
         }
     }

@@ -92,7 +92,8 @@ final class RabbitServer implements AutoCloseable {
     private static String program(String name) {
         var cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
         var installed = Path.of(cache, "millrace", "rabbitmq", "bin", name);
-        return Programs.find(Files.exists(installed) ? installed.toString() : name, "rabbitmq-server, or see .ci/install");
+        return Programs.find(
+                Files.exists(installed) ? installed.toString() : name, "rabbitmq-server, or see .ci/install");
     }
 
     private ChildProcess run(String name, String... arguments) {
