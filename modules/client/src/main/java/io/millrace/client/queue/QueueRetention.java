@@ -73,8 +73,9 @@ final class QueueRetention {
 
     /// For a topic that [keeps finished jobs][#keepsFinishedJobs].
     static String growthWarning(String queue) {
-        return ("other clients may have read topic %1$s, so it keeps finished jobs and grows without limit; to"
-                        + " delete them, name the queue and every other group or queue that needs them:"
+        return ("other clients may have read topic %1$s, so it keeps finished jobs and grows without limit; if"
+                        + " all readers commit offsets, you can delete finished jobs by naming the queue and every"
+                        + " other group or queue that needs them:"
                         + " millrace config set retention.consumers=%1$s[,GROUP...] --topic %1$s")
                 .formatted(queue);
     }
