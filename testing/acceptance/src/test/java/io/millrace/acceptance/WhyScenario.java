@@ -479,6 +479,7 @@ class WhyScenario {
         broker.run("config set retention.ms=1 --topic expired.in");
         for (var group : List.of("expired", "expired.q", "expired.kafka"))
             why.expect(GROUPS + group, "deleted_unread", "lost 3 records");
+        for (var group : List.of("expired", "expired.kafka")) awaitStoredLoss(group, 3);
 
         var commit = "{\"topic\": \"expired.in\", \"partitions\": [{\"partition\": 0, \"offset\": 3}]}";
         broker.api.expect(200, "POST", GROUPS + "expired/offsets", commit);
@@ -491,5 +492,16 @@ class WhyScenario {
             admin.alterConsumerGroupOffsets("expired.kafka", end).all().get();
         }
         for (var group : List.of("expired", "expired.q", "expired.kafka")) why.expectNone(GROUPS + group);
+    }
+
+    /// `why` sees a deletion at once, but the coordinator looks only every few seconds.
+    private static void awaitStoredLoss(String group, int records) {
+        var line = "millrace_group_deleted_unread_records\\{.*group=\"%s\".*} %d(\\.0)?".formatted(group, records);
+        Await.until(
+                "the stored loss of " + group,
+                () -> SchemaRequests.get(broker.process.httpUri("/metrics"))
+                        .body()
+                        .lines()
+                        .anyMatch(metric -> metric.matches(line)));
     }
 }
