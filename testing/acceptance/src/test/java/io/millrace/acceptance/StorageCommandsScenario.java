@@ -163,11 +163,15 @@ class StorageCommandsScenario {
                 () -> api.expect(200, "POST", "storage/restore", again)
                         .at("/done")
                         .asBoolean());
-        api.expect(409, "POST", "storage/restore", "{\"topic\": \"notes\"}");
-        var unknown = "{\"topic\": \"nowhere\", \"job\": 2}";
-        Await.until("the refusal", () -> {
-            var response = api.send("POST", "storage/restore", unknown);
-            if (response.status() == 404) return true;
+        awaitRefusal(api, 409, "{\"topic\": \"notes\", \"job\": 3}");
+        awaitRefusal(api, 404, "{\"topic\": \"nowhere\", \"job\": 2}");
+    }
+
+    /// A restore answers within a second, even if it has not read the backup by then.
+    private static void awaitRefusal(HttpApi api, int status, String restore) {
+        Await.until("the refusal of " + restore, () -> {
+            var response = api.send("POST", "storage/restore", restore);
+            if (response.status() == status) return true;
             assertEquals(200, response.status(), response::toString);
             assertEquals("false", response.at("/done"));
             return false;
