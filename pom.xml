@@ -81,6 +81,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <kubernetes-client.version>25.0.0</kubernetes-client.version>
+    <jol.version>0.17</jol.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -199,6 +200,7 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.openjdk.jol</groupId><artifactId>jol-core</artifactId><version>${jol.version}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -249,7 +251,7 @@
         <version>3.6.1</version>
         <configuration>
           <skipTests>${tests.deferred}</skipTests>
-          <argLine>-Xmx1g @{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:ReservedCodeCacheSize=240m</argLine>
+          <argLine>-Xmx1g @{argLine} ${tests.jit} -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:ReservedCodeCacheSize=240m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <seeds.percent>${seeds.percent}</seeds.percent>
