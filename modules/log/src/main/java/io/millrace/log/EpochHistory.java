@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The start offset of each leader epoch of a log. Stored in Kafka's `leader-epoch-checkpoint`.
@@ -22,6 +23,7 @@ public final class EpochHistory {
 
     private final List<Entry> entries = new ArrayList<>();
     private boolean isDirty;
+    private int removals;
 
     public EpochHistory() {}
 
@@ -52,9 +54,22 @@ public final class EpochHistory {
         }
         if (epoch == latest()) return;
         isDirty = true;
-        entries.removeIf(
-                entry -> entry.epoch() > epoch || (entry.epoch() < epoch && entry.startOffset() >= startOffset));
+        boolean isNext = entries.isEmpty()
+                || (epoch > latest() && startOffset > entries.getLast().startOffset());
+        if (!isNext)
+            remove(entry -> entry.epoch() > epoch || (entry.epoch() < epoch && entry.startOffset() >= startOffset));
         if (epoch != latest()) entries.add(new Entry(epoch, startOffset));
+    }
+
+    private void remove(Predicate<Entry> condition) {
+        if (!entries.removeIf(condition)) return;
+        isDirty = true;
+        removals++;
+    }
+
+    /// How often entries were removed from the end, which can change the [#checksum] of earlier offsets.
+    int removals() {
+        return removals;
     }
 
     /// The latest epoch; -1 when there is none.
@@ -79,7 +94,8 @@ public final class EpochHistory {
 
     /// The epochs of these offsets, as far as they are known. None begins before the first offset.
     public List<Entry> within(OffsetRange offsets) {
-        var copy = of(entries);
+        int first = Math.max(0, indexAt(offsets.first()));
+        var copy = of(entries.subList(first, indexAt(offsets.end()) + 1));
         copy.truncateFromStart(offsets.first());
         copy.truncateFromEnd(offsets.end());
         return List.copyOf(copy.entries);
@@ -88,10 +104,8 @@ public final class EpochHistory {
     /// A checksum of the epochs from offset `first` on, including an epoch that begins at `end`.
     public long checksum(long first, long end) {
         long checksum = RunningChecksum.add(RunningChecksum.EMPTY, epochOf(first), first);
-        for (var entry : entries) {
-            if (entry.startOffset() > first && entry.startOffset() <= end)
-                checksum = RunningChecksum.add(checksum, entry.epoch(), entry.startOffset());
-        }
+        for (var entry : entries.subList(indexAt(first) + 1, indexAt(Math.max(first, end)) + 1))
+            checksum = RunningChecksum.add(checksum, entry.epoch(), entry.startOffset());
         return checksum;
     }
 
@@ -102,10 +116,23 @@ public final class EpochHistory {
 
     /// The epoch of the record at `offset`, or of the next one to be appended there; -1 when unknown.
     public int epochOf(long offset) {
-        for (int i = entries.size() - 1; i >= 0; i--) {
-            if (entries.get(i).startOffset() <= offset) return entries.get(i).epoch();
+        int index = indexAt(offset);
+        return index < 0 ? -1 : entries.get(index).epoch();
+    }
+
+    /// The last entry that begins at or before `offset`; -1 when there is none.
+    private int indexAt(long offset) {
+        int low = -1;
+        int high = entries.size() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (entries.get(middle).startOffset() <= offset) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
         }
-        return -1;
+        return low;
     }
 
     /// Where the records of `epoch` end, for a follower or consumer that checks whether its log has diverged:
@@ -125,7 +152,7 @@ public final class EpochHistory {
 
     /// Removes the epochs that begin at or after `endOffset`.
     public void truncateFromEnd(long endOffset) {
-        if (entries.removeIf(entry -> entry.startOffset() >= endOffset)) isDirty = true;
+        remove(entry -> entry.startOffset() >= endOffset);
     }
 
     /// Removes the epochs that end at or before `startOffset`; the first one left begins there at the earliest.

@@ -98,7 +98,7 @@ final class FlushScheduler {
         lastFlushNs = partitionDir.clock().monotonicNs();
         unflushedBytes = 0;
         passOnEpochs();
-        segmentCheckpoint.capture(segments.all(), epochs);
+        segmentCheckpoint.capture(segments, epochs);
         var files = segments.recordAndTransactionFilesSince(requestedEnd);
         // recovery reads the whole segment if its time index has lost entries
         if (segments.active().timeIndex().count() > 0)
@@ -119,7 +119,7 @@ final class FlushScheduler {
     void flushClosedSegments() {
         requestedBaseOffset = segments.active().baseOffset();
         passOnEpochs();
-        segmentCheckpoint.capture(segments.all(), epochs);
+        segmentCheckpoint.capture(segments, epochs);
         var files = segments.filesSince(requestedEnd);
         // By then the new segment may have a large backlog. The sync of the directory keeps its name.
         files.remove(segments.active().files().recordFile());
@@ -147,7 +147,7 @@ final class FlushScheduler {
     /// Flushes everything and waits for it, before the log, which ends at `end`, is closed.
     void flushNow(long end) throws IOException {
         var snapshot = LogFileNames.of(partitionDir.path(), end, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX);
-        segmentCheckpoint.capture(segments.all(), epochs);
+        segmentCheckpoint.captureAll(segments.all(), epochs);
         boolean isFlushed = backgroundSync.recoveryPoint() == end && !epochs.isDirty() && segmentCheckpoint.isWritten();
         // a sync that is left over would find the directory deleted, or in use by the next log
         if (isFlushed && partitionDir.disk().exists(snapshot) && backgroundSync.isIdle()) return;
@@ -155,7 +155,7 @@ final class FlushScheduler {
         segments.active().closeForAppends();
         var files = segments.filesSince(backgroundSync.recoveryPoint());
         files.add(snapshot);
-        segmentCheckpoint.capture(segments.all(), epochs);
+        segmentCheckpoint.captureAll(segments.all(), epochs);
         backgroundSync.syncNow(end, files, epochs.takeLines());
     }
 

@@ -15,4 +15,10 @@ public record LogComponents(
         EpochHistory epochs,
         Quarantine quarantine,
         AppendTimes appendTimes,
-        SegmentCheckpoint segmentCheckpoint) {}
+        SegmentCheckpoint segmentCheckpoint) {
+
+    /// See [AppendTimes#writeLater].
+    void writeAppendTimesLater() {
+        appendTimes.writeLater(segments.all(), segments.rewrites());
+    }
+}

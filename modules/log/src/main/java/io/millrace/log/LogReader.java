@@ -18,6 +18,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentView;
 import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.PartitionDir;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import java.io.IOException;
@@ -290,10 +291,14 @@ public final class LogReader {
         else if (offset == segment.baseOffset()) position = 0;
         var file = openFileOf(segment);
         var search = segments.search(segment, tail.unwrittenBytes());
-        segment.unevictedBytes()
-                .onLookup(search.view().limitBytes(), partitionDir.clock().monotonicNs());
+        onLookup(segment, search.view().limitBytes());
         var pinned = file == null ? null : file.pin();
         return new ColdLookup(segment, lookupRequest, search, pinned, position, generation, partitionDir.logDir());
+    }
+
+    private void onLookup(Segment segment, int limitBytes) {
+        segment.unevictedBytes().onLookup(limitBytes, partitionDir.clock().monotonicNs());
+        prefetchedRanges.onSegmentRead(segment);
     }
 
     private @Nullable PinnedFile openFileOf(Segment segment) {
@@ -309,11 +314,12 @@ public final class LogReader {
     public void onLookupDone(ColdLookup lookup) throws IOException {
         try {
             if (!isStillValid(lookup)) return;
-            lookup.segment().adoptIndexes(lookup.search());
+            if (lookup.segment().adoptIndexes(lookup.search())) segments.onRewritten();
             var failure = lookup.failure();
             if (failure instanceof DamagedIndexException) log.lifecycle().fail(failure);
             if (failure != null) throw failure;
             lookup.segment().unevictedBytes().onVerified(lookup.verified());
+            prefetchedRanges.onSegmentRead(lookup.segment());
             var range = lookup.takeResult();
             if (range != null) prefetchedRanges.add(range);
         } finally {
@@ -344,8 +350,7 @@ public final class LogReader {
 
     /// Discards ranges that are probably not in the page cache any more.
     void releaseUncached() {
-        long nowNs = partitionDir.clock().monotonicNs();
-        prefetchedRanges.releaseIf(range -> !range.isCachedAt(nowNs));
+        prefetchedRanges.expire(partitionDir.clock().monotonicNs());
     }
 
     /// The same as [#read], but blocks while it runs the lookups itself. For tools and tests, never on an event
@@ -386,31 +391,33 @@ public final class LogReader {
 
     /// A lookup of the first record whose timestamp is `timestampMs` or later, among those before `endOffset`.
     public TimeLookup firstAtOrAfter(long timestampMs, long endOffset, RecordReader reader) {
-        return TimeLookup.firstAtOrAfter(timestampMs, views(), log.startOffset(), readableEnd(endOffset), reader);
+        return byTime(Math.min(timestampMs, TimeLookup.MAX_TIMESTAMP - 1), 0, endOffset, reader);
     }
 
     /// A lookup of the record with the largest timestamp among those before `endOffset`; if several have it, of
     /// the first.
     public TimeLookup maxTimestamp(long endOffset, RecordReader reader) {
-        return TimeLookup.maxTimestamp(views(), log.startOffset(), readableEnd(endOffset), reader);
+        return byTime(TimeLookup.MAX_TIMESTAMP, 0, endOffset, reader);
+    }
+
+    /// Either lookup, among the records from `fromOffset` on.
+    public TimeLookup byTime(long timestampMs, long fromOffset, long endOffset, RecordReader reader) {
+        long first = Math.max(fromOffset, log.startOffset());
+        var offsets = new OffsetRange(first, Math.max(first, Math.min(endOffset, log.writtenEnd())));
+        return new TimeLookup(timestampMs, offsets, segments.within(offsets), this::viewForSearch, reader);
     }
 
     /// A lookup of the timestamp of the batch that contains `offset`, which must be in the log.
     public BatchTimeLookup batchTime(long offset) {
         var segment = segments.segmentFor(offset);
         var view = segments.view(segment, tail.unwrittenBytes());
-        segment.unevictedBytes()
-                .onLookup(view.limitBytes(), partitionDir.clock().monotonicNs());
+        onLookup(segment, view.limitBytes());
         return new BatchTimeLookup(view, segment.unevictedBytes(), offset);
     }
 
-    private long readableEnd(long endOffset) {
-        return Math.min(endOffset, log.writtenEnd());
-    }
-
-    /// For searches by time. They read what the page cache may have lost, so what it has must be verified again.
-    private List<SegmentView> views() {
-        segments.all().forEach(segment -> segment.unevictedBytes().clear());
-        return segments.views(log.startOffset(), tail.unwrittenBytes());
+    /// A search by time reads what the page cache may have lost, so what it has must be verified again.
+    private SegmentView viewForSearch(Segment segment) {
+        segment.unevictedBytes().clear();
+        return segments.view(segment, tail.unwrittenBytes());
     }
 }

@@ -59,7 +59,7 @@ final class LogRetention {
     long deleteNext(long safeOffset) throws IOException {
         var segments = components.segments();
         components.producers().expire(log.config().producerExpiryMs());
-        components.appendTimes().writeLater(segments.all());
+        components.writeAppendTimesLater();
         deleteRemovedFiles();
         long nowNs = components.partitionDir().clock().monotonicNs();
         long safeEnd = Math.min(safeOffset, log.writtenEnd());

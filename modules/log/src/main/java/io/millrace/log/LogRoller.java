@@ -89,7 +89,7 @@ final class LogRoller {
                     partitionDir.clock().monotonicNs()));
             tail.onFileUsed();
             flushScheduler.flushClosedSegments();
-            components.appendTimes().writeLater(segments.all());
+            components.writeAppendTimesLater();
         });
         components.partitionDir().metrics().rolledSegments().add(1);
     }

@@ -4,10 +4,13 @@ import io.millrace.disk.PinnedFile;
 import io.millrace.log.read.PrefetchedRange;
 import io.millrace.log.segment.Segment;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The [PrefetchedRange]s of one log. Belongs to the log's loop.
+/// What one log remembers of recent lookups: its [PrefetchedRange]s, and the segments that know which of their bytes
+/// are verified. All of it expires. Belongs to the log's loop.
 final class PrefetchedRanges {
 
     /// Each lagging consumer needs two: the range that it reads, and the next one. If there are more consumers, they
@@ -20,7 +23,10 @@ final class PrefetchedRanges {
     private final LogTail tail;
 
     /// The most recently used comes first.
-    private final ArrayDeque<PrefetchedRange> ranges = new ArrayDeque<>();
+    private final ArrayDeque<PrefetchedRange> ranges = new ArrayDeque<>(0);
+
+    /// The segments whose `UnevictedBytes` have yet to expire; null if there are none.
+    private @Nullable Set<Segment> readSegments;
 
     PrefetchedRanges(LogTail tail) {
         this.tail = tail;
@@ -68,6 +74,19 @@ final class PrefetchedRanges {
     PinnedFile openFileOf(Segment segment) {
         var range = find(known -> !known.isReleased() && known.isInSegment(segment));
         return range == null ? null : range.file();
+    }
+
+    void onSegmentRead(Segment segment) {
+        if (readSegments == null) readSegments = new HashSet<>(2);
+        readSegments.add(segment);
+    }
+
+    /// Frees what is probably not in the page cache any more.
+    void expire(long nowNs) {
+        releaseIf(range -> !range.isCachedAt(nowNs));
+        if (readSegments == null) return;
+        readSegments.removeIf(segment -> segment.unevictedBytes().expire(nowNs));
+        if (readSegments.isEmpty()) readSegments = null;
     }
 
     void releaseIf(Predicate<PrefetchedRange> condition) {

@@ -50,8 +50,7 @@ public final class SegmentAges {
             horizons.onCopied(batch, age == null ? SegmentAge.UNKNOWN_CLOCK : age.horizonClockMs());
         if (age != null
                 && age.lastAgeMs() >= MIN_SAVED_AGE_MS
-                && batch.endOffset() == age.offsets().end())
-            components.appendTimes().writeLater(components.segments().all());
+                && batch.endOffset() == age.offsets().end()) components.writeAppendTimesLater();
     }
 
     private static long before(long nowNs, long ageMs) {

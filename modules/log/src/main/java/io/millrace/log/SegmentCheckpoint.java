@@ -1,16 +1,14 @@
 package io.millrace.log;
 
-import io.millrace.disk.ChecksummedCheckpointFile;
-import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFullException;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentTable;
+import io.millrace.log.segment.SegmentTableFile;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -46,7 +44,8 @@ public final class SegmentCheckpoint {
             long timeEntries,
             long timeChecksum,
             long abortedChecksum,
-            long epochChecksum) {
+            long epochChecksum)
+            implements SegmentTable.Row {
 
         private static Entry of(Segment segment, EpochHistory epochs) {
             return new Entry(
@@ -77,7 +76,8 @@ public final class SegmentCheckpoint {
             return new Entry(baseOffset, endOffset, sizeBytes, 0, 0, abortedChecksum, epochChecksum);
         }
 
-        private String format() {
+        @Override
+        public String format() {
             return LongStream.of(
                             baseOffset, endOffset, sizeBytes, timeEntries, timeChecksum, abortedChecksum, epochChecksum)
                     .mapToObj(Long::toString)
@@ -85,22 +85,18 @@ public final class SegmentCheckpoint {
         }
     }
 
-    private final Disk disk;
-    private final Path file;
+    private final SegmentTableFile<Entry> file;
     // both are shared by the log's loop and the sync thread
-    private volatile List<Entry> captured;
-    private volatile List<Entry> written;
+    private volatile SegmentTable<Entry> captured;
+    private volatile SegmentTable<Entry> written;
 
     /// Reads the file. If it is missing or corrupt, there are no entries.
     ///
     /// @param files the names of the files in the partition directory
     public SegmentCheckpoint(PartitionDir partitionDir, List<String> files) throws IOException {
-        this.disk = partitionDir.disk();
-        this.file = partitionDir.file(LogFileNames.SEGMENT_CHECKPOINT);
-        var stored = files.contains(LogFileNames.SEGMENT_CHECKPOINT)
-                ? ChecksummedCheckpointFile.readIfIntact(disk, file, FIELDS)
-                : Optional.<List<String[]>>empty();
-        this.written = stored.orElse(List.of()).stream().map(Entry::parse).toList();
+        this.file = new SegmentTableFile<>(partitionDir, LogFileNames.SEGMENT_CHECKPOINT, FIELDS, true, files);
+        var stored = files.contains(LogFileNames.SEGMENT_CHECKPOINT) ? file.read() : List.<String[]>of();
+        this.written = SegmentTable.of(stored.stream().map(Entry::parse).toList());
         this.captured = written;
     }
 
@@ -119,15 +115,22 @@ public final class SegmentCheckpoint {
                 && last.transactionIndex().isEmpty();
     }
 
-    /// Takes the entries for the next [#write] from memory.
-    public void capture(List<Segment> segments, EpochHistory epochs) {
-        captured = segments.stream().map(segment -> Entry.of(segment, epochs)).toList();
+    /// Takes all entries for the next [#write] from memory. Every release can read them afterwards.
+    public void captureAll(List<Segment> segments, EpochHistory epochs) {
+        captured = SegmentTable.of(
+                segments.stream().map(segment -> Entry.of(segment, epochs)).toList());
     }
 
-    /// Whether the file has the captured entries, or those from before a restart. Closing a log adds an entry to its
+    /// Takes only the entries that may have changed.
+    void capture(Segments segments, EpochHistory epochs) {
+        long version = (long) segments.rewrites() + epochs.removals();
+        captured = captured.next(segments.all(), version, segment -> Entry.of(segment, epochs));
+    }
+
+    /// Whether one file has the captured entries, or those from before a restart. Closing a log adds an entry to its
     /// last time index, which recovery may leave out of the index in memory.
     public boolean isWritten() {
-        return withoutLastTime(captured).equals(withoutLastTime(written));
+        return !file.isSplit() && withoutLastTime(captured).equals(withoutLastTime(written));
     }
 
     private static List<Entry> withoutLastTime(List<Entry> entries) {
@@ -139,10 +142,8 @@ public final class SegmentCheckpoint {
     /// Writes the captured entries if they have changed, and waits until they are on the disk. One thread at a time.
     public void write() throws IOException {
         var entries = captured;
-        if (entries.equals(written)) return;
         try {
-            ChecksummedCheckpointFile.replace(
-                    disk, file, entries.stream().map(Entry::format).toList());
+            if (!entries.hasSameRows(written) || (file.isSplit() && !entries.isSplit())) file.write(entries);
             written = entries;
         } catch (DiskFullException e) {
             // retention frees space only in a log that can be opened and flushed
@@ -153,8 +154,8 @@ public final class SegmentCheckpoint {
     /// Deletes the file, before segments are deleted that the start offset on the disk has not passed. Otherwise
     /// recovery would take them for lost.
     void delete() throws IOException {
-        captured = List.of();
-        written = List.of();
-        disk.delete(file);
+        captured = SegmentTable.of(List.of());
+        written = captured;
+        file.delete();
     }
 }

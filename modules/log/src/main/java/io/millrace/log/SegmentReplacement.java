@@ -152,7 +152,7 @@ final class SegmentReplacement {
     /// ignored.
     private void renameToSwap(Segment cleaned) throws IOException {
         if (cleaned.transactionIndex().publishReplacement()) partitionDir.disk().syncDirectory(partitionDir.path());
-        cleaned.rename(LogFileNames.SWAP_SUFFIX);
+        cleaned.files().rename(LogFileNames.SWAP_SUFFIX);
         publishedSegment = cleaned;
         partitionDir.disk().syncDirectory(partitionDir.path());
     }
@@ -183,7 +183,7 @@ final class SegmentReplacement {
     /// Gives the files of the new segment their final names. The directory must have been synced since
     /// [#swapIn].
     void completeSwap() throws IOException {
-        if (swappedInSegment != null) swappedInSegment.rename("");
+        if (swappedInSegment != null) swappedInSegment.files().rename("");
         swappedInSegment = null;
     }
 

@@ -8,6 +8,7 @@ import io.millrace.log.segment.ClosedSegment;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentSearch;
 import io.millrace.log.segment.SegmentView;
+import io.millrace.model.OffsetRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -23,13 +24,31 @@ import java.util.List;
 public final class Segments {
 
     private final List<Segment> all;
-    private final ArrayDeque<Segment> removedSegments = new ArrayDeque<>();
+    private final ArrayDeque<Segment> removedSegments = new ArrayDeque<>(0);
     private Segment active;
+
+    /// The size of all segments but the active segment.
+    private long closedBytes;
+
+    private int rewrites;
 
     /// @param all in order, at least one; the last is ready to be appended to
     public Segments(List<Segment> all) {
         this.all = all;
         this.active = all.getLast();
+        onRewritten();
+    }
+
+    /// How often closed segments have changed other than by a roll, or by the removal of the oldest segment.
+    int rewrites() {
+        return rewrites;
+    }
+
+    /// Closed segments, or their indexes, were replaced or truncated.
+    void onRewritten() {
+        rewrites++;
+        closedBytes = 0;
+        for (var segment : closed()) closedBytes += segment.sizeBytes();
     }
 
     /// Oldest first; read-only.
@@ -54,6 +73,17 @@ public final class Segments {
     /// The segment that contains `offset`; the active one when `offset` is after the end.
     Segment segmentFor(long offset) {
         return offset >= active.baseOffset() ? active : all.get(indexOf(offset));
+    }
+
+    /// The segments that may have records in a range; read-only.
+    List<Segment> within(OffsetRange offsets) {
+        if (offsets.first() == offsets.end()) return List.of();
+        return all.subList(indexOf(offsets.first()), indexOf(offsets.end() - 1) + 1);
+    }
+
+    /// The segments that may have records from `offset` on, and the active segment; read-only.
+    private List<Segment> from(long offset) {
+        return all.subList(indexOf(offset), all.size());
     }
 
     private int indexOf(long offset) {
@@ -97,6 +127,7 @@ public final class Segments {
     /// Makes `newActive` the active segment. The previous one must have been closed for appends.
     void addActive(Segment newActive) {
         active.files().close();
+        closedBytes += active.sizeBytes();
         all.add(newActive);
         active = newActive;
     }
@@ -104,6 +135,7 @@ public final class Segments {
     /// Removes the oldest segment, which must not be the active one. Its files remain until [#takeRemovedFiles].
     Segment removeOldest() {
         var oldest = all.removeFirst();
+        closedBytes -= oldest.sizeBytes();
         oldest.files().close();
         removedSegments.add(oldest);
         return oldest;
@@ -129,8 +161,8 @@ public final class Segments {
 
     /// Whether these segments are still consecutive and unchanged.
     boolean areUnchanged(List<ClosedSegment> old) {
-        int first = all.indexOf(old.getFirst().segment());
-        if (first < 0 || first + old.size() >= all.size()) return false;
+        int first = indexOf(old.getFirst().baseOffset());
+        if (first + old.size() >= all.size()) return false;
         for (int i = 0; i < old.size(); i++) {
             if (!all.get(first + i).toClosedSegment().equals(old.get(i))) return false;
         }
@@ -139,16 +171,18 @@ public final class Segments {
 
     /// Replaces consecutive closed segments by one that covers the same offsets.
     void replace(List<ClosedSegment> old, Segment replacement) {
-        int first = all.indexOf(old.getFirst().segment());
+        int first = indexOf(old.getFirst().baseOffset());
         var replaced = all.subList(first, first + old.size());
         replaced.clear();
         all.add(first, replacement);
+        onRewritten();
     }
 
     /// Truncates the log to `newEndOffset`; returns files that can be deleted.
     List<Path> truncate(SegmentTruncation truncation, long newEndOffset) throws IOException {
         var removed = truncation.truncateTo(all, newEndOffset);
         active = all.getLast();
+        onRewritten();
         return removed;
     }
 
@@ -161,13 +195,14 @@ public final class Segments {
         truncation.replaceProducers(producers, newStartOffset);
         active = truncation.createSegment(newStartOffset, config);
         all.add(active);
+        onRewritten();
         return removed;
     }
 
     /// All files of the segments with records from `offset` on, and of the active one.
     List<Path> filesSince(long offset) {
         var files = new ArrayList<Path>();
-        for (var segment : all) {
+        for (var segment : from(offset)) {
             if (segment.endOffset() > offset || segment == active) files.addAll(segment.allPaths());
         }
         return files;
@@ -175,7 +210,7 @@ public final class Segments {
 
     /// The record files of the segments with records from `offset` on.
     List<Path> recordFilesSince(long offset) {
-        return all.stream()
+        return from(offset).stream()
                 .filter(segment -> segment.endOffset() > offset)
                 .map(segment -> segment.files().recordFile())
                 .toList();
@@ -184,7 +219,7 @@ public final class Segments {
     /// The same, and the transaction indexes with entries from `offset` on.
     List<Path> recordAndTransactionFilesSince(long offset) {
         var files = new ArrayList<>(recordFilesSince(offset));
-        for (var segment : all) {
+        for (var segment : from(offset)) {
             var last = segment.transactionIndex().last();
             if (last != null && last.lastOffset() >= offset)
                 files.add(segment.transactionIndex().path());
@@ -192,17 +227,9 @@ public final class Segments {
         return files;
     }
 
-    /// Snapshots of the segments with records from `startOffset` on, for lookups on another thread.
+    /// A snapshot of a segment, for a lookup on another thread.
     ///
     /// @param unwrittenBytes the bytes of the active segment that are not in its file yet
-    List<SegmentView> views(long startOffset, int unwrittenBytes) {
-        return all.stream()
-                .filter(segment -> segment.endOffset() > startOffset)
-                .map(segment -> view(segment, unwrittenBytes))
-                .toList();
-    }
-
-    /// The same for one segment.
     SegmentView view(Segment segment, int unwrittenBytes) {
         return segment.view(writtenBytes(segment, unwrittenBytes));
     }
@@ -217,9 +244,7 @@ public final class Segments {
     }
 
     long sizeBytes() {
-        long bytes = 0;
-        for (var segment : all) bytes += segment.sizeBytes();
-        return bytes;
+        return closedBytes + active.sizeBytes();
     }
 
     public void closeFiles() {

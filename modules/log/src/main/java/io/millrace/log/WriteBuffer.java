@@ -13,6 +13,9 @@ final class WriteBuffer {
     private static final int MAX_BATCHES = 1024;
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
+    /// A larger array is freed after the write, since it counts for `PartitionMemory`.
+    private static final int KEPT_BATCHES = 32;
+
     private ByteBuffer[] batches = new ByteBuffer[0];
     private int batchCount;
     private int sizeBytes;
@@ -54,7 +57,8 @@ final class WriteBuffer {
 
     /// Releases all batches without writing them.
     void clear() {
-        Arrays.fill(batches, 0, batchCount, EMPTY);
+        if (batches.length > KEPT_BATCHES) batches = new ByteBuffer[KEPT_BATCHES];
+        else Arrays.fill(batches, 0, batchCount, EMPTY);
         batchCount = 0;
         sizeBytes = 0;
     }

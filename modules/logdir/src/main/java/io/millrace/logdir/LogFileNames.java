@@ -33,6 +33,8 @@ public final class LogFileNames {
     public static final String DELETE_HORIZON_CHECKPOINT = "delete-horizon-checkpoint";
     public static final String PARTITION_METADATA = "partition.metadata";
     public static final String SEGMENT_CHECKPOINT = "segment-checkpoint";
+    /// Added to the name of a checkpoint with a line for each segment: the file with its latest changes.
+    public static final String RECENT_SUFFIX = ".recent";
     /// How the name of a file begins that ends with the topic id. Its content is the `FirstBatch` of the log.
     public static final String TOPIC_ID_PREFIX = "topic-id.";
     /// An empty file in a partition directory that was moved here from another log directory.

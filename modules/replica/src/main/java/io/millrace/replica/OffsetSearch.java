@@ -19,14 +19,11 @@ public final class OffsetSearch {
         this.log = log;
     }
 
-    /// The first record at or after a time, before `endOffset`, which is committed.
-    public TimeLookup firstAtOrAfter(long timestampMs, long endOffset, RecordReader reader) {
-        return log.reader().firstAtOrAfter(timestampMs, endOffset, reader);
-    }
-
-    /// The record with the greatest timestamp, before `endOffset`, which is committed.
-    public TimeLookup maxTimestamp(long endOffset, RecordReader reader) {
-        return log.reader().maxTimestamp(endOffset, reader);
+    /// The first record at or after a time, or with the greatest timestamp for [TimeLookup#MAX_TIMESTAMP].
+    ///
+    /// @param endOffset only records before it count; they are committed
+    public TimeLookup byTime(long timestampMs, long fromOffset, long endOffset, RecordReader reader) {
+        return log.reader().byTime(timestampMs, fromOffset, endOffset, reader);
     }
 
     /// The timestamp of the batch that holds `offset`, which must lie between the log start offset and the high

@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.log.EpochEnd;
 import io.millrace.log.read.LogSlice;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public interface RemoteReader {
 
     /// In place of a timestamp: search for the greatest.
-    long MAX_TIMESTAMP = Long.MAX_VALUE;
+    long MAX_TIMESTAMP = TimeLookup.MAX_TIMESTAMP;
 
     /// @param offsets         from the first that is wanted to the end of what the reader may see
     /// @param atLeastOneBatch return the first batch even if it is larger than `maxBytes`

@@ -51,13 +51,18 @@ public final class TimeSearch {
         if (partition.isOffline()) return Promise.completed(TimeResult.UNAVAILABLE);
         var remote = remoteOffsets(from);
         if (remote.isEmpty()) return searchLocally(timestampMs, from);
-        return partition.tiers().findByTime(timestampMs, remote.get()).flatMap(earlier -> {
-            boolean isFinal = earlier instanceof TimeResult.Failed
-                    || (earlier instanceof TimeResult.Found && timestampMs != RemoteReader.MAX_TIMESTAMP);
-            return isFinal
-                    ? Promise.completed(earlier)
-                    : search(timestampMs, remote.get().end()).map(later -> better(earlier, later));
-        });
+        return partition
+                .tiers()
+                .findByTime(timestampMs, remote.get())
+                .flatMap(earlier -> goOn(earlier, timestampMs, remote.get().end()));
+    }
+
+    /// Searches from `from` on, unless the result for the earlier offsets is final.
+    private Promise<TimeResult> goOn(TimeResult earlier, long timestampMs, long from) {
+        boolean isFinal = from >= endOffset
+                || earlier instanceof TimeResult.Failed
+                || (earlier instanceof TimeResult.Found && timestampMs != RemoteReader.MAX_TIMESTAMP);
+        return isFinal ? Promise.completed(earlier) : search(timestampMs, from).map(later -> better(earlier, later));
     }
 
     /// The offsets from `from` on that only the store has.
@@ -76,13 +81,12 @@ public final class TimeSearch {
     }
 
     private Promise<TimeResult> searchLocally(long timestampMs, long from) {
-        var lookup = timestampMs == RemoteReader.MAX_TIMESTAMP
-                ? partition.offsetSearch().maxTimestamp(endOffset, reader)
-                : partition.offsetSearch().firstAtOrAfter(timestampMs, endOffset, reader);
+        var lookup = partition.offsetSearch().byTime(timestampMs, from, endOffset, reader);
         return coldReads
                 .run(owner, () -> run(lookup), TimeResult.UNAVAILABLE)
-                .map(running -> running.flatMap(result ->
-                        remoteOffsets(from).isEmpty() ? Promise.completed(result) : search(timestampMs, from)))
+                .map(running -> running.flatMap(result -> remoteOffsets(from).isEmpty()
+                        ? goOn(result, timestampMs, lookup.searchedEnd())
+                        : search(timestampMs, from)))
                 .orElseGet(() -> searchLater(timestampMs, from));
     }
 

@@ -4,6 +4,7 @@ import io.millrace.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /// Kafka's `.index` file: maps offsets of some batches to their positions in the segment. An entry is `(last
 /// offset of the batch - base offset) i32, position i32`.
@@ -11,12 +12,10 @@ public final class OffsetIndex extends SparseIndex {
 
     public static final int ENTRY_BYTES = 8;
 
-    private final Disk disk;
     private final long baseOffset;
 
-    public OffsetIndex(Disk disk, Path path, long baseOffset, int writtenEntries) {
+    public OffsetIndex(Disk disk, Supplier<Path> path, long baseOffset, int writtenEntries) {
         super(disk, path, ENTRY_BYTES, writtenEntries);
-        this.disk = disk;
         this.baseOffset = baseOffset;
     }
 
@@ -50,7 +49,13 @@ public final class OffsetIndex extends SparseIndex {
 
     /// A copy for another thread.
     public OffsetIndex copy() {
-        var copy = new OffsetIndex(disk, path(), baseOffset, count() - tailCount());
+        var current = path();
+        return copyAt(() -> current);
+    }
+
+    /// A copy whose file has been renamed to `newPath`.
+    public OffsetIndex copyAt(Supplier<Path> newPath) {
+        var copy = new OffsetIndex(disk, newPath, baseOffset, count() - tailCount());
         copyTailTo(copy);
         return copy;
     }

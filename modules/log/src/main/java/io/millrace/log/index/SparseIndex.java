@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Base of the offset and time index: fixed-size entries in ascending order of a key. Older entries are in a
@@ -15,32 +16,38 @@ import org.jspecify.annotations.Nullable;
 /// 1. The index consists of the first `writtenEntries` entries of the file, then the tail in memory. Further bytes
 ///    in the file are ignored.
 /// 2. No entry is lost while the process runs. A crash loses at most the tail, and recovery rebuilds it.
-/// 3. Memory is bounded: a tail of at most [#PAGE_BYTES], and one page of the file.
+/// 3. Memory is bounded: a tail of at most [#MAX_TAIL_BYTES], and one page of the file.
 ///
-/// The file is opened for each access and then closed; a page serves thousands of lookups.
+/// The file is opened for each access and then closed. A lookup works on a copy of the index, so its page is freed
+/// when the lookup ends. The only cache of pages is the page cache of the operating system.
 public abstract class SparseIndex {
 
     /// A multiple of both entry sizes, so that no entry crosses a page boundary.
     static final int PAGE_BYTES = 24 * 682;
 
-    private static final int FIRST_TAIL_BYTES = 24 * 16;
+    /// Every open log has two tails, so they count for `PartitionMemory`. A full tail is appended to the file.
+    private static final int MAX_TAIL_BYTES = 24 * 32;
 
-    private final Disk disk;
-    private Path path;
+    private static final int FIRST_TAIL_BYTES = 24 * 4;
+
+    /// Without a capacity it has no state, so all threads can share it.
+    private static final ByteBuffer NO_TAIL = ByteBuffer.allocate(0);
+
+    final Disk disk;
+    private final Supplier<Path> path;
     private final int entryBytes;
-    private final int pageEntries;
     private int writtenEntries;
-    private ByteBuffer tail = ByteBuffer.allocate(0);
+    private ByteBuffer tail = NO_TAIL;
     private @Nullable ByteBuffer page;
     private int pageFirst;
     private int pageCount;
 
+    /// @param path           the current name of the file; a stored path would take more heap than the rest
     /// @param writtenEntries the number of valid entries in the file
-    SparseIndex(Disk disk, Path path, int entryBytes, int writtenEntries) {
+    SparseIndex(Disk disk, Supplier<Path> path, int entryBytes, int writtenEntries) {
         this.disk = disk;
         this.path = path;
         this.entryBytes = entryBytes;
-        this.pageEntries = PAGE_BYTES / entryBytes;
         this.writtenEntries = writtenEntries;
     }
 
@@ -61,16 +68,11 @@ public abstract class SparseIndex {
     }
 
     public final Path path() {
-        return path;
-    }
-
-    /// The file was renamed.
-    public final void onRenamed(Path newPath) {
-        path = newPath;
+        return path.get();
     }
 
     public final boolean isTailFull() {
-        return tail.position() + entryBytes > PAGE_BYTES;
+        return tail.position() + entryBytes > MAX_TAIL_BYTES;
     }
 
     /// The tail, with capacity for another entry.
@@ -79,7 +81,7 @@ public abstract class SparseIndex {
             if (isTailFull()) {
                 write();
             } else {
-                int larger = Math.min(PAGE_BYTES, Math.max(FIRST_TAIL_BYTES, tail.capacity() * 2));
+                int larger = Math.min(MAX_TAIL_BYTES, Math.max(FIRST_TAIL_BYTES, tail.capacity() * 2));
                 tail = ByteBuffer.allocate(larger).put(tail.flip());
             }
         }
@@ -89,9 +91,9 @@ public abstract class SparseIndex {
     /// Appends the tail to the file.
     public final void write() throws IOException {
         if (tail.position() == 0) return;
-        try (var file = disk.openToAppend(path)) {
+        try (var file = disk.openToAppend(path())) {
             long end = (long) writtenEntries * entryBytes;
-            if (file.sizeBytes() < end) throw new DamagedIndexException(path);
+            if (file.sizeBytes() < end) throw new DamagedIndexException(path());
             // Flushes have written a part of the tail already. Freeing their blocks would wait for the disk.
             if (file.sizeBytes() > end + tail.position()) file.truncate(end);
             int added = tailCount();
@@ -108,16 +110,24 @@ public abstract class SparseIndex {
         var copy = ByteBuffer.allocate(tail.position())
                 .put(tail.duplicate().flip())
                 .flip();
-        return Optional.of(new DerivedState.IndexTail(path, (long) writtenEntries * entryBytes, copy));
+        return Optional.of(new DerivedState.IndexTail(path(), (long) writtenEntries * entryBytes, copy));
     }
 
-    /// Writes the tail, and truncates the file to the valid entries. Creates the file if it is missing.
+    /// Writes the tail, truncates the file to the valid entries, and frees the buffers. Creates the file if it is
+    /// missing.
     public final void finish() throws IOException {
         write();
-        try (var file = disk.openToAppend(path)) {
+        tail = NO_TAIL;
+        releasePage();
+        try (var file = disk.openToAppend(path())) {
             long end = (long) writtenEntries * entryBytes;
             if (file.sizeBytes() != end) file.truncate(end);
         }
+    }
+
+    /// Frees the page that was read last. An index that outlives a search must call this afterwards.
+    public final void releasePage() {
+        page = null;
     }
 
     /// Removes all but the first `entries`.
@@ -134,8 +144,8 @@ public abstract class SparseIndex {
 
     /// Copies the tail to an index over the same file, for another thread.
     final void copyTailTo(SparseIndex other) {
-        other.tail = ByteBuffer.allocate(tail.position());
-        other.tail.put(tail.duplicate().flip());
+        if (tail.position() == 0) return;
+        other.tail = ByteBuffer.allocate(tail.position()).put(tail.duplicate().flip());
     }
 
     /// The last entry whose key is `key` or smaller; -1 when there is none.
@@ -154,7 +164,7 @@ public abstract class SparseIndex {
         if (index >= writtenEntries) return tail;
         var current = page;
         if (current == null || index < pageFirst || index >= pageFirst + pageCount)
-            current = loadPage(index / pageEntries);
+            current = loadPage(index / pageEntries());
         return current;
     }
 
@@ -162,7 +172,7 @@ public abstract class SparseIndex {
     final ByteBuffer readEntry(int index) throws IOException {
         if (index >= writtenEntries) return tail.slice(positionIn(index), entryBytes);
         var entry = ByteBuffer.allocate(entryBytes);
-        try (var file = disk.openToRead(path)) {
+        try (var file = disk.openToRead(path())) {
             readEntries(file, entry, index);
         }
         return entry;
@@ -182,6 +192,10 @@ public abstract class SparseIndex {
             before = key;
         }
         return true;
+    }
+
+    private int pageEntries() {
+        return PAGE_BYTES / entryBytes;
     }
 
     private boolean isInPage(ByteBuffer current, long key) {
@@ -207,12 +221,12 @@ public abstract class SparseIndex {
     /// Finds the page with a binary search over the first entry of each, then reads it.
     private ByteBuffer loadPageOf(long key) throws IOException {
         int low = 0;
-        int high = (writtenEntries - 1) / pageEntries;
-        try (var file = disk.openToRead(path)) {
+        int high = (writtenEntries - 1) / pageEntries();
+        try (var file = disk.openToRead(path())) {
             var entry = ByteBuffer.allocate(entryBytes);
             while (low < high) {
                 int middle = (low + high + 1) >>> 1;
-                readEntries(file, entry.clear(), middle * pageEntries);
+                readEntries(file, entry.clear(), middle * pageEntries());
                 if (key(entry, 0) <= key) {
                     low = middle;
                 } else {
@@ -224,14 +238,14 @@ public abstract class SparseIndex {
     }
 
     private ByteBuffer loadPage(int number) throws IOException {
-        try (var file = disk.openToRead(path)) {
+        try (var file = disk.openToRead(path())) {
             return readPage(file, number);
         }
     }
 
     private ByteBuffer readPage(DiskFile file, int number) throws IOException {
-        int first = number * pageEntries;
-        int count = Math.min(pageEntries, writtenEntries - first);
+        int first = number * pageEntries();
+        int count = Math.min(pageEntries(), writtenEntries - first);
         var read = ByteBuffer.allocate(count * entryBytes);
         readEntries(file, read, first);
         page = read;
@@ -242,6 +256,6 @@ public abstract class SparseIndex {
 
     private void readEntries(DiskFile file, ByteBuffer into, int first) throws IOException {
         file.readFully(into, (long) first * entryBytes);
-        if (into.hasRemaining()) throw new DamagedIndexException(path);
+        if (into.hasRemaining()) throw new DamagedIndexException(path());
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /// Kafka's `.timeindex` file: maps timestamps to offsets in a segment. An entry holds the largest timestamp so
 /// far: `timestamp i64, (last offset of its batch - base offset) i32`. Both are ascending.
@@ -11,13 +12,16 @@ public final class TimeIndex extends SparseIndex {
 
     public static final int ENTRY_BYTES = 12;
 
-    private final Disk disk;
     private final long baseOffset;
-    private long lastEntryChecksum;
 
-    public TimeIndex(Disk disk, Path path, long baseOffset, int writtenEntries) {
+    /// The number of entries when the last entry was added or read. The next two fields are that entry.
+    private int loadedEntries;
+
+    private long lastTimestampMs;
+    private int lastRelativeOffset;
+
+    public TimeIndex(Disk disk, Supplier<Path> path, long baseOffset, int writtenEntries) {
         super(disk, path, ENTRY_BYTES, writtenEntries);
-        this.disk = disk;
         this.baseOffset = baseOffset;
     }
 
@@ -29,18 +33,26 @@ public final class TimeIndex extends SparseIndex {
     /// Does nothing when `timestampMs` is not larger than the last one.
     public void add(long timestampMs, long offset) throws IOException {
         if (timestampMs <= lastTimestampMs()) return;
-        tailWithSpace().putLong(timestampMs).putInt((int) (offset - baseOffset));
-        lastEntryChecksum = RunningChecksum.add(RunningChecksum.EMPTY, timestampMs, offset - baseOffset);
+        int relativeOffset = (int) (offset - baseOffset);
+        tailWithSpace().putLong(timestampMs).putInt(relativeOffset);
+        lastTimestampMs = timestampMs;
+        lastRelativeOffset = relativeOffset;
+        loadedEntries = count();
     }
 
     /// A checksum of the last entry, from memory. An existing file needs [#loadLastEntry] first.
     public long lastEntryChecksum() {
-        return count() == 0 ? RunningChecksum.EMPTY : lastEntryChecksum;
+        if (count() == 0 || loadedEntries != count()) return RunningChecksum.EMPTY;
+        return RunningChecksum.add(RunningChecksum.EMPTY, lastTimestampMs, lastRelativeOffset);
     }
 
-    /// Reads what [#lastEntryChecksum] returns.
+    /// Reads the last entry without its page, unless it is in memory.
     public void loadLastEntry() throws IOException {
-        lastEntryChecksum = readChecksum(count());
+        if (count() == 0 || loadedEntries == count()) return;
+        var entry = readEntry(count() - 1);
+        lastTimestampMs = entry.getLong(0);
+        lastRelativeOffset = entry.getInt(Long.BYTES);
+        loadedEntries = count();
     }
 
     /// What [#lastEntryChecksum] was when the index had so many entries.
@@ -52,12 +64,14 @@ public final class TimeIndex extends SparseIndex {
 
     /// The offset of the last entry, without loading the others; -1 when there is none.
     public long readLastOffset() throws IOException {
-        return count() == 0 ? -1 : baseOffset + readEntry(count() - 1).getInt(Long.BYTES);
+        loadLastEntry();
+        return count() == 0 ? -1 : baseOffset + lastRelativeOffset;
     }
 
     /// The timestamp of the last entry; -1 when there is none.
     public long lastTimestampMs() throws IOException {
-        return count() == 0 ? -1 : timestampMs(count() - 1);
+        loadLastEntry();
+        return count() == 0 ? -1 : lastTimestampMs;
     }
 
     public long timestampMs(int index) throws IOException {
@@ -78,7 +92,13 @@ public final class TimeIndex extends SparseIndex {
 
     /// A copy for another thread.
     public TimeIndex copy() {
-        var copy = new TimeIndex(disk, path(), baseOffset, count() - tailCount());
+        var current = path();
+        return copyAt(() -> current);
+    }
+
+    /// A copy whose file has been renamed to `newPath`. It has not loaded its last entry.
+    public TimeIndex copyAt(Supplier<Path> newPath) {
+        var copy = new TimeIndex(disk, newPath, baseOffset, count() - tailCount());
         copyTailTo(copy);
         return copy;
     }

@@ -4,8 +4,9 @@ import io.millrace.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,14 +23,14 @@ import org.slf4j.LoggerFactory;
 ///    removes the segments that they came from.
 public final class TransactionIndex {
 
-    /// The largest possible number of markers among the batches with known positions.
-    static final int MAX_CACHED = RecentBatches.MAX_BATCHES;
+    /// They count for `PartitionMemory`. A consumer that is behind by more aborted transactions needs a lookup.
+    static final int MAX_CACHED = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionIndex.class);
 
     private final Disk disk;
-    private final Path path;
-    private final ArrayDeque<AbortedTransaction> newestEntries = new ArrayDeque<>();
+    private final Supplier<Path> path;
+    private final ArrayList<AbortedTransaction> newestEntries = new ArrayList<>();
     private int count;
     /// The [RunningChecksum] of all entries.
     private long checksum;
@@ -44,7 +45,8 @@ public final class TransactionIndex {
     /// Replaces the file with the next [#publishReplacement].
     private @Nullable TransactionIndexWriter pendingWriter;
 
-    public TransactionIndex(Disk disk, Path path) {
+    /// @param path the name of the file, for any thread
+    public TransactionIndex(Disk disk, Supplier<Path> path) {
         this.disk = disk;
         this.path = path;
     }
@@ -53,13 +55,14 @@ public final class TransactionIndex {
     /// file is invalid and has to be rebuilt.
     public boolean load(long baseOffset, long endOffset) throws IOException {
         clear();
-        if (!disk.exists(path)) return true;
+        if (!disk.exists(path())) return true;
         long lastOffset = baseOffset - 1;
-        try (var file = TransactionIndexFile.open(disk, path)) {
+        try (var file = TransactionIndexFile.open(disk, path())) {
             for (int i = 0; i < file.count(); i++) {
                 var entry = file.entry(i);
                 if (!isValid(entry, lastOffset)) {
-                    LOG.warn("{} is invalid and will be rebuilt: entry {} follows offset {}", path, entry, lastOffset);
+                    LOG.warn(
+                            "{} is invalid and will be rebuilt: entry {} follows offset {}", path(), entry, lastOffset);
                     clear();
                     return false;
                 }
@@ -91,9 +94,9 @@ public final class TransactionIndex {
         count++;
         checksum = entry.addTo(checksum);
         last = entry;
-        newestEntries.addLast(entry);
-        if (newestEntries.size() > MAX_CACHED)
+        if (newestEntries.size() == MAX_CACHED)
             cachedFrom = newestEntries.removeFirst().lastOffset() + 1;
+        newestEntries.add(entry);
     }
 
     /// The checksum of all entries, from memory.
@@ -104,8 +107,8 @@ public final class TransactionIndex {
     /// The checksum of the entries in the file whose markers are before `endOffset`.
     public long readChecksum(long endOffset) throws IOException {
         long found = RunningChecksum.EMPTY;
-        if (!disk.exists(path)) return found;
-        try (var file = TransactionIndexFile.open(disk, path)) {
+        if (!disk.exists(path())) return found;
+        try (var file = TransactionIndexFile.open(disk, path())) {
             for (int i = 0; i < file.count() && file.entry(i).lastOffset() < endOffset; i++)
                 found = file.entry(i).addTo(found);
         }
@@ -118,15 +121,15 @@ public final class TransactionIndex {
     public void verify() throws IOException {
         var newest = last;
         if (newest != null && readChecksum(newest.lastOffset() + 1) != checksum && !mayBeReplaced)
-            throw new DamagedIndexException(path);
+            throw new DamagedIndexException(path());
     }
 
     /// A cheaper check for any thread: the file must have at least so many entries.
     public void verifyCount(int entries) throws IOException {
         if (entries == 0) return;
-        boolean isShort = !disk.exists(path)
-                || (disk.sizeBytes(path) < (long) entries * TransactionIndexFile.ENTRY_BYTES && !mayBeReplaced);
-        if (isShort) throw new DamagedIndexException(path);
+        boolean isShort = !disk.exists(path())
+                || (disk.sizeBytes(path()) < (long) entries * TransactionIndexFile.ENTRY_BYTES && !mayBeReplaced);
+        if (isShort) throw new DamagedIndexException(path());
     }
 
     /// A compaction is about to replace the file. If it is cancelled afterwards, this index continues with that file.
@@ -148,7 +151,7 @@ public final class TransactionIndex {
     }
 
     public Path path() {
-        return path;
+        return path.get();
     }
 
     /// Whether all markers from `offset` on are in memory.
@@ -169,7 +172,7 @@ public final class TransactionIndex {
         verifyCount(count);
         var entry = ByteBuffer.allocate(TransactionIndexFile.ENTRY_BYTES);
         TransactionIndexFile.encode(aborted, entry);
-        try (var file = disk.openToAppend(path)) {
+        try (var file = disk.openToAppend(path())) {
             file.write(entry.flip(), (long) count * TransactionIndexFile.ENTRY_BYTES);
         }
         addEntry(aborted);
@@ -178,6 +181,7 @@ public final class TransactionIndex {
     /// The segment is closed for appends: drops the entries in memory.
     public void close() {
         newestEntries.clear();
+        newestEntries.trimToSize();
         if (last != null) cachedFrom = last.lastOffset() + 1;
     }
 
@@ -185,8 +189,8 @@ public final class TransactionIndex {
     public void truncateTo(long endOffset) throws IOException {
         verify();
         clear();
-        if (!disk.exists(path)) return;
-        try (var file = TransactionIndexFile.open(disk, path)) {
+        if (!disk.exists(path())) return;
+        try (var file = TransactionIndexFile.open(disk, path())) {
             int kept = file.firstIndexFrom(endOffset);
             for (int i = 0; i < kept; i++) addEntry(file.entry(i));
         }
@@ -195,8 +199,8 @@ public final class TransactionIndex {
 
     private void truncateFile() throws IOException {
         long end = (long) count * TransactionIndexFile.ENTRY_BYTES;
-        if (disk.sizeBytes(path) <= end) return;
-        try (var file = disk.openToAppend(path)) {
+        if (disk.sizeBytes(path()) <= end) return;
+        try (var file = disk.openToAppend(path())) {
             file.truncate(end);
             file.sync();
         }
@@ -225,6 +229,6 @@ public final class TransactionIndex {
     /// A new segment is created: deletes the file that an earlier one left.
     public void deleteFile() throws IOException {
         clear();
-        if (disk.exists(path)) disk.delete(path);
+        if (disk.exists(path())) disk.delete(path());
     }
 }

@@ -2,14 +2,19 @@ package io.millrace.log.read;
 
 import io.millrace.disk.DiskFile;
 import io.millrace.log.segment.BatchCursor;
+import io.millrace.log.segment.FinalMaxTimestamp;
+import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentView;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +23,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Reads index files and batch headers, and decodes one or a few batches. Blocks, so it runs on a file thread
 /// (`LogDirectory.runOnFileThread`). One thread, once.
+///
+/// It reads a limited number of segments. If it does not get to the end, another lookup has to go on at
+/// [#searchedEnd].
 public final class TimeLookup {
 
     /// The record that was found.
@@ -26,6 +34,9 @@ public final class TimeLookup {
     /// @param timestampMs its timestamp
     /// @param leaderEpoch the leader epoch in which it was appended
     public record Result(long offset, long timestampMs, int leaderEpoch) {}
+
+    /// Stands for the largest timestamp of the log.
+    public static final long MAX_TIMESTAMP = Long.MAX_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger(TimeLookup.class);
 
@@ -42,30 +53,46 @@ public final class TimeLookup {
             long timestampMs,
             @Nullable Result record) {}
 
-    private final List<SegmentView> segments;
+    /// A segment to read.
+    ///
+    /// @param maxTimestamp the search sets it if it has compared the time index with the batches
+    private record Candidate(SegmentView view, FinalMaxTimestamp maxTimestamp) {}
+
+    /// A segment is removed when it is read, which frees the pages of its indexes.
+    private final ArrayDeque<Candidate> unread = new ArrayDeque<>();
+
     private final long startOffset;
     private final long endOffset;
     private final RecordReader reader;
     private final Search search;
+    private long searchedEnd;
 
-    /// @param timestampMs the least timestamp to search for; `Long.MAX_VALUE` to search for the largest one
-    private TimeLookup(
-            List<SegmentView> segments, long startOffset, long endOffset, RecordReader reader, long timestampMs) {
-        this.segments = segments;
-        this.startOffset = startOffset;
-        this.endOffset = endOffset;
+    /// On the log's loop.
+    ///
+    /// @param timestampMs the least timestamp to search for; [#MAX_TIMESTAMP] to search for the largest timestamp
+    /// @param segments    the segments of `offsets`
+    /// @param viewOf      takes the snapshot of a segment that will be read
+    public TimeLookup(
+            long timestampMs,
+            OffsetRange offsets,
+            List<Segment> segments,
+            Function<Segment, SegmentView> viewOf,
+            RecordReader reader) {
+        this.startOffset = offsets.first();
+        this.endOffset = offsets.end();
         this.reader = reader;
-        this.search = timestampMs == Long.MAX_VALUE ? this::maxTimestamp : () -> firstAtOrAfter(timestampMs);
+        this.search = timestampMs == MAX_TIMESTAMP ? this::maxTimestamp : () -> firstAtOrAfter(timestampMs);
+        var candidates = timestampMs == MAX_TIMESTAMP
+                ? TimeCandidates.withMaxTimestamp(startOffset, endOffset, segments)
+                : TimeCandidates.atOrAfter(timestampMs, segments);
+        this.searchedEnd = candidates.searchedEnd();
+        for (var segment : candidates.segments())
+            unread.add(new Candidate(viewOf.apply(segment), segment.finalMaxTimestamp()));
     }
 
-    public static TimeLookup firstAtOrAfter(
-            long timestampMs, List<SegmentView> segments, long startOffset, long endOffset, RecordReader reader) {
-        return new TimeLookup(segments, startOffset, endOffset, reader, Math.min(timestampMs, Long.MAX_VALUE - 1));
-    }
-
-    public static TimeLookup maxTimestamp(
-            List<SegmentView> segments, long startOffset, long endOffset, RecordReader reader) {
-        return new TimeLookup(segments, startOffset, endOffset, reader, Long.MAX_VALUE);
+    /// After [#find]: its result holds for the records before this offset; `Long.MAX_VALUE` if for all records.
+    public long searchedEnd() {
+        return searchedEnd;
     }
 
     /// Runs the search; empty when there is no such record.
@@ -76,10 +103,10 @@ public final class TimeLookup {
     }
 
     private Optional<Result> firstAtOrAfter(long timestampMs) throws IOException, MalformedRecords {
-        for (var segment : segments) {
-            if (segment.baseOffset() >= endOffset) break;
+        for (var candidate = unread.poll(); candidate != null; candidate = unread.poll()) {
+            var segment = candidate.view();
             try (var file = segment.open()) {
-                var found = firstIn(segment, file, timestampMs);
+                var found = firstIn(candidate, file, timestampMs);
                 if (found.isPresent()) return found;
             } catch (NoSuchFileException e) {
                 LOG.debug("{} was deleted during the lookup; the log starts after it", segment.path(), e);
@@ -88,12 +115,13 @@ public final class TimeLookup {
         return Optional.empty();
     }
 
-    private Optional<Result> firstIn(SegmentView segment, DiskFile file, long timestampMs)
+    private Optional<Result> firstIn(Candidate candidate, DiskFile file, long timestampMs)
             throws IOException, MalformedRecords {
+        var segment = candidate.view();
         long from = Math.max(startOffset, segment.baseOffset());
         if (segment.disk().exists(segment.timeIndex().path())) {
             var times = segment.timeIndex();
-            if (times.lastTimestampMs() < timestampMs && segment.hasMaxTimestamp(file)) return Optional.empty();
+            if (times.lastTimestampMs() < timestampMs && hasMaxTimestamp(candidate, file)) return Optional.empty();
             int entry = times.floor(timestampMs - 1);
             if (entry >= 0 && segment.isTimeEntryRight(file, entry)) from = Math.max(from, times.offset(entry));
         }
@@ -112,20 +140,26 @@ public final class TimeLookup {
 
     private Optional<Result> maxTimestamp() throws IOException, MalformedRecords {
         Newest newest = null;
-        for (var segment : segments) {
-            if (segment.baseOffset() >= endOffset) break;
+        for (var candidate = unread.poll(); candidate != null; candidate = unread.poll()) {
+            var segment = candidate.view();
             try (var file = segment.open()) {
-                var inSegment = maxTimestampIn(segment, file);
+                var inSegment = maxTimestampIn(candidate, file);
                 if (inSegment != null && (newest == null || inSegment.timestampMs() > newest.timestampMs()))
                     newest = inSegment;
             } catch (NoSuchFileException e) {
                 LOG.debug("{} was deleted during the lookup; the log starts after it", segment.path(), e);
+                // later segments were left out because of this segment's timestamp
+                if (segment.isClosed()) {
+                    searchedEnd = segment.endOffset();
+                    break;
+                }
             }
         }
         return newest == null ? Optional.empty() : resolve(newest);
     }
 
-    private @Nullable Newest maxTimestampIn(SegmentView segment, DiskFile file) throws IOException, MalformedRecords {
+    private @Nullable Newest maxTimestampIn(Candidate candidate, DiskFile file) throws IOException, MalformedRecords {
+        var segment = candidate.view();
         Newest newest = null;
         long from = Math.max(startOffset, segment.baseOffset());
         var times = segment.timeIndex();
@@ -134,7 +168,7 @@ public final class TimeLookup {
             while (last >= 0 && times.offset(last) >= endOffset) last--;
             if (last >= 0 && segment.isTimeEntryRight(file, last))
                 newest = new Newest(segment, times.offset(last), times.timestampMs(last), null);
-            if (newest != null && segment.endOffset() <= endOffset && segment.hasMaxTimestamp(file)) return newest;
+            if (newest != null && segment.endOffset() <= endOffset && hasMaxTimestamp(candidate, file)) return newest;
             if (newest != null) from = newest.lastOffset();
         }
         var cursor = segment.cursorAtOrBefore(file, from);
@@ -151,6 +185,14 @@ public final class TimeLookup {
         }
         ensureValid(segment, cursor);
         return newest;
+    }
+
+    /// Whether the last entry of the time index has the largest timestamp. If so, later searches know it.
+    private static boolean hasMaxTimestamp(Candidate candidate, DiskFile file) throws IOException {
+        if (!candidate.view().hasMaxTimestamp(file)) return false;
+        if (candidate.maxTimestamp().get() == FinalMaxTimestamp.UNKNOWN)
+            candidate.maxTimestamp().set(candidate.view().timeIndex().lastTimestampMs());
+        return true;
     }
 
     /// In a batch that begins before the log start offset, only the records after that count.

@@ -43,11 +43,11 @@ final class LeftoverFiles {
                     || isOrphanedIndex(name, all)) {
                 partitionDir.disk().delete(partitionDir.file(name));
             } else if (!name.equals(LogFileNames.LEADER_EPOCH_CHECKPOINT)
-                    && !name.equals(LogFileNames.APPEND_TIME_CHECKPOINT)
+                    && !name.startsWith(LogFileNames.APPEND_TIME_CHECKPOINT)
                     && !name.equals(LogFileNames.CONFLICT)
                     && !name.equals(LogFileNames.DELETE_HORIZON_CHECKPOINT)
                     && !name.equals(LogFileNames.PARTITION_METADATA)
-                    && !name.equals(LogFileNames.SEGMENT_CHECKPOINT)
+                    && !name.startsWith(LogFileNames.SEGMENT_CHECKPOINT)
                     && !name.equals(LogFileNames.MOVE_FINISHED)
                     && !name.startsWith(LogFileNames.TOPIC_ID_PREFIX)
                     && !name.startsWith(Quarantine.FILE)

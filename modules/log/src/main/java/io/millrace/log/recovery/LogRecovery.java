@@ -177,7 +177,7 @@ public final class LogRecovery {
         appendTimes.onRecovered(segments);
         // their checksums were not verified
         segments.getLast().forgetRecentBatches();
-        segmentCheckpoint.capture(segments, epochs.history());
+        segmentCheckpoint.captureAll(segments, epochs.history());
         if (isCheckpointDue()) segmentCheckpoint.write();
         return new RecoveredLog(components(), start, recoveryPoint, durablePoint);
     }

@@ -39,6 +39,8 @@ final class SegmentVerification {
         boolean isAdopted = entries.isEmpty() && times.count() > 0 && segment.sizeBytes() > 0;
         boolean isIntact = entry != null && entry.endOffset() == end && entry.describes(segment);
         long recordsEnd = isAdopted || isIntact ? end : reindex(segment);
+        if (isIntact && times.readLastOffset() == end - 1 && times.lastTimestampMs() > 0)
+            segment.finalMaxTimestamp().set(times.lastTimestampMs());
         if (!isAdopted || transactions.mayExist()) transactions.loadAborted(segment, end, entry);
         if (isAdopted) epochs.adopt(segment, end);
         else epochs.restore(segment, end, entry);

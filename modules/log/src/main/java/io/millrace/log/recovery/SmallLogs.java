@@ -104,7 +104,7 @@ public final class SmallLogs {
         // their checksums were not verified
         segment.forgetRecentBatches();
         log.epochs().assign(summary.lastEpoch(), 0);
-        log.segmentCheckpoint().capture(List.of(segment), log.epochs());
+        log.segmentCheckpoint().captureAll(List.of(segment), log.epochs());
         return true;
     }
 

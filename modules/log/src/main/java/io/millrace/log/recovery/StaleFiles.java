@@ -46,7 +46,8 @@ final class StaleFiles {
                 LogFileNames.LEADER_EPOCH_CHECKPOINT,
                 LogFileNames.APPEND_TIME_CHECKPOINT);
         for (var name : files) {
-            boolean isDerived = checkpoints.contains(name) || name.endsWith(LogFileNames.PRODUCER_SNAPSHOT_SUFFIX);
+            boolean isDerived = checkpoints.stream().anyMatch(name::startsWith)
+                    || name.endsWith(LogFileNames.PRODUCER_SNAPSHOT_SUFFIX);
             if (isFirstSegment && isDerived) dir.disk().delete(dir.file(name));
         }
         // ranges that only the backup has are checked against the log

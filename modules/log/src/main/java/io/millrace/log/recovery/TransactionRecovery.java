@@ -13,6 +13,7 @@ import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,12 +71,12 @@ final class TransactionRecovery {
     /// @param producers their state at the recovery point
     void findIndexes(List<String> files, ProducerStateTable producers) throws IOException {
         mayExist = producers.hasTransactions();
+        var bases = segments.stream().map(Segment::baseOffset).collect(Collectors.toSet());
         for (var name : files) {
             var base = LogFileNames.parseOffset(name, LogFileNames.TRANSACTION_INDEX_SUFFIX);
             if (base.isEmpty()) continue;
             mayExist = true;
-            boolean isNeeded = base.getAsLong() <= recoveryPoint
-                    && segments.stream().anyMatch(segment -> segment.baseOffset() == base.getAsLong());
+            boolean isNeeded = base.getAsLong() <= recoveryPoint && bases.contains(base.getAsLong());
             if (!isNeeded) partitionDir.disk().delete(partitionDir.file(name));
         }
     }

@@ -1,7 +1,5 @@
 package io.millrace.log.segment;
 
-import io.millrace.disk.CheckpointFile;
-import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
@@ -29,10 +27,23 @@ public final class AppendTimes {
 
     private static final Logger LOG = LoggerFactory.getLogger(AppendTimes.class);
 
-    private record Line(int sizeBytes, long firstMs, long lastMs) {}
+    private static final int FIELDS = 4;
+
+    private record Line(long baseOffset, int sizeBytes, long firstMs, long lastMs) implements SegmentTable.Row {
+
+        @Override
+        public String format() {
+            return baseOffset + " " + sizeBytes + " " + firstMs + " " + lastMs;
+        }
+    }
 
     private final PartitionDir partitionDir;
-    private final Map<Long, Line> checkpointedLines;
+    private final SegmentTableFile<Line> file;
+
+    /// What the file had when the log was opened; empty after recovery.
+    private Map<Long, Line> checkpointedLines = new HashMap<>();
+
+    private SegmentTable<Line> latestLines = SegmentTable.of(List.of());
     private long writtenHash;
 
     /// Whether some of `checkpointedLines` are not in the file.
@@ -46,29 +57,24 @@ public final class AppendTimes {
     /// @param files the names of the files in the partition directory
     public AppendTimes(PartitionDir partitionDir, List<String> files) throws TransientDiskException {
         this.partitionDir = partitionDir;
-        this.checkpointedLines =
-                files.contains(LogFileNames.APPEND_TIME_CHECKPOINT) ? read(partitionDir) : new HashMap<>();
+        this.file = new SegmentTableFile<>(partitionDir, LogFileNames.APPEND_TIME_CHECKPOINT, FIELDS, false, files);
+        if (files.contains(LogFileNames.APPEND_TIME_CHECKPOINT)) read();
     }
 
-    private static Map<Long, Line> read(PartitionDir partitionDir) throws TransientDiskException {
-        var file = partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT);
-        var lines = new HashMap<Long, Line>();
-
+    private void read() throws TransientDiskException {
         try {
-            for (var fields : ChecksummedCheckpointFile.read(partitionDir.disk(), file, 4)) {
+            for (var fields : file.read()) {
                 var line = new Line(
-                        Math.toIntExact(CheckpointFile.parseNumber(file, fields[1])),
+                        Long.parseLong(fields[0]),
+                        Integer.parseInt(fields[1]),
                         Long.parseLong(fields[2]),
                         Long.parseLong(fields[3]));
-                lines.put(CheckpointFile.parseNumber(file, fields[0]), line);
+                checkpointedLines.put(line.baseOffset(), line);
             }
-        } catch (TransientDiskException e) {
-            throw e;
-        } catch (IOException | ArithmeticException | NumberFormatException e) {
+        } catch (NumberFormatException e) {
             LOG.warn("{} cannot be read: its segments count as appended to just now", file, e);
-            lines.clear();
+            checkpointedLines.clear();
         }
-        return lines;
     }
 
     /// Sets the append times of the segments whose lines are valid.
@@ -84,8 +90,7 @@ public final class AppendTimes {
     }
 
     /// A dormant log must not get younger when it wakes. Its summary has the times of the first segment, and a limit
-    /// for
-    /// the others.
+    /// for the others.
     private void addLinesOfSummary(List<Segment> segments) {
         var entry = partitionDir.checkpoints().dormantEntry(partitionDir.name());
         if (entry == null
@@ -99,8 +104,12 @@ public final class AppendTimes {
             checkpointedLines.put(
                     segment.baseOffset(),
                     segment == segments.getFirst()
-                            ? new Line(segment.sizeBytes(), oldest.firstAppendMs(), oldest.lastAppendMs())
-                            : new Line(segment.sizeBytes(), lastMs, lastMs));
+                            ? new Line(
+                                    segment.baseOffset(),
+                                    segment.sizeBytes(),
+                                    oldest.firstAppendMs(),
+                                    oldest.lastAppendMs())
+                            : new Line(segment.baseOffset(), segment.sizeBytes(), lastMs, lastMs));
             lacksLines = true;
         }
     }
@@ -118,7 +127,7 @@ public final class AppendTimes {
             isAnyLineTooLarge |= line.sizeBytes() > segment.sizeBytes();
         }
         boolean isComplete = segments.stream().allMatch(this::isLineValid);
-        checkpointedLines.clear();
+        checkpointedLines = Map.of();
         if (isAnyLineTooLarge) {
             deleteFile();
             partitionDir.disk().syncDirectory(partitionDir.path());
@@ -135,15 +144,18 @@ public final class AppendTimes {
     /// regrown.
     public synchronized void deleteFile() throws IOException {
         latestWriteId++;
-        partitionDir.disk().delete(partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT));
+        file.delete();
         writtenHash = 0;
     }
 
     /// Schedules a write of the file, unless it is up to date.
-    public void writeLater(List<Segment> segments) {
+    ///
+    /// @param version changes when closed segments are replaced or truncated
+    public void writeLater(List<Segment> segments, int version) {
         long hash = hashOf(segments);
         if (hash == writtenHash || isEmpty(segments)) return;
-        var lines = lines(segments);
+        var lines = latestLines.next(segments, version, this::lineOf);
+        latestLines = lines;
         long id = nextWriteId();
         try {
             partitionDir.fileIoExecutor().runOnSyncThread(() -> write(lines, id));
@@ -153,11 +165,13 @@ public final class AppendTimes {
         }
     }
 
-    /// Writes the file immediately, unless it is up to date.
+    /// Writes all lines to one file immediately, unless that file is up to date. Every release can read them there.
     public void writeNow(List<Segment> segments) {
         long hash = hashOf(segments);
-        if (hash == writtenHash || isEmpty(segments)) return;
-        write(lines(segments), nextWriteId());
+        boolean isSplit = latestLines.isSplit() || file.isSplit();
+        if ((hash == writtenHash && !isSplit) || isEmpty(segments)) return;
+        latestLines = SegmentTable.of(segments.stream().map(this::lineOf).toList());
+        write(latestLines, nextWriteId());
         writtenHash = hash;
     }
 
@@ -174,22 +188,20 @@ public final class AppendTimes {
         return segments.size() == 1 && segments.getFirst().sizeBytes() == 0;
     }
 
-    private List<String> lines(List<Segment> segments) {
+    private Line lineOf(Segment segment) {
         var uptimeClock = partitionDir.uptimeClock();
-        return segments.stream()
-                .map(segment -> segment.baseOffset()
-                        + " " + segment.sizeBytes()
-                        + " " + uptimeClock.uptimeMsAt(segment.firstAppendNs())
-                        + " " + uptimeClock.uptimeMsAt(segment.lastAppendNs()))
-                .toList();
+        return new Line(
+                segment.baseOffset(),
+                segment.sizeBytes(),
+                uptimeClock.uptimeMsAt(segment.firstAppendNs()),
+                uptimeClock.uptimeMsAt(segment.lastAppendNs()));
     }
 
     /// A failed write only means that segments are kept longer after a restart.
-    private synchronized void write(List<String> lines, long id) {
+    private synchronized void write(SegmentTable<Line> lines, long id) {
         if (id != latestWriteId) return;
-        var file = partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT);
         try {
-            ChecksummedCheckpointFile.replaceWithoutSync(partitionDir.disk(), file, lines);
+            file.write(lines);
         } catch (NoSuchFileException e) {
             LOG.debug("{} was deleted before its append times were written", partitionDir.path(), e);
         } catch (IOException e) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///    last entry when the segment is closed.
 /// 3. Index files are never trusted: they are checked before their first use, and rebuilt from the batches when
 ///    they are missing, too short or wrong.
+/// 4. A closed segment has no index entries, positions or file names in memory: a node keeps 100,000 of them.
 public final class Segment {
 
     /// How long appended bytes are certainly in memory as they were written. Later they may have been read from the
@@ -44,6 +45,7 @@ public final class Segment {
     private final RecentBatches recentBatches = new RecentBatches();
     private final FreshBytes freshBytes = new FreshBytes(IN_MEMORY_NS);
     private final UnevictedBytes unevictedBytes = new UnevictedBytes();
+    private FinalMaxTimestamp finalMaxTimestamp = new FinalMaxTimestamp();
     private boolean areIndexesChecked;
     private int indexIntervalBytes;
     private long endOffset;
@@ -61,11 +63,9 @@ public final class Segment {
         this.baseOffset = baseOffset;
         this.indexIntervalBytes = indexIntervalBytes;
         this.endOffset = baseOffset;
-        this.offsetIndex = new OffsetIndex(
-                disk, files.path(LogFileNames.OFFSET_INDEX_SUFFIX), baseOffset, Math.max(0, offsetEntries));
-        this.timeIndex =
-                new TimeIndex(disk, files.path(LogFileNames.TIME_INDEX_SUFFIX), baseOffset, Math.max(0, timeEntries));
-        this.transactionIndex = new TransactionIndex(disk, files.path(LogFileNames.TRANSACTION_INDEX_SUFFIX));
+        this.offsetIndex = new OffsetIndex(disk, files::offsetIndexFile, baseOffset, Math.max(0, offsetEntries));
+        this.timeIndex = new TimeIndex(disk, files::timeIndexFile, baseOffset, Math.max(0, timeEntries));
+        this.transactionIndex = new TransactionIndex(disk, files::transactionIndexFile);
     }
 
     /// An empty segment, without access to its files.
@@ -96,7 +96,7 @@ public final class Segment {
     public static Segment createCleaned(Disk disk, Path dir, long baseOffset, int indexIntervalBytes)
             throws IOException {
         var segment = new Segment(disk, dir, baseOffset, indexIntervalBytes, 0, 0);
-        segment.setSuffix(LogFileNames.CLEANED_SUFFIX);
+        segment.files.setSuffix(LogFileNames.CLEANED_SUFFIX);
         segment.openForAppends();
         segment.files.openFile().file().truncate(0);
         return segment;
@@ -189,15 +189,18 @@ public final class Segment {
     }
 
     /// Takes over the result of index checks in `search`, and the indexes that it rebuilt.
-    public void adoptIndexes(SegmentSearch search) throws IOException {
+    ///
+    /// @return whether the indexes were replaced
+    public boolean adoptIndexes(SegmentSearch search) throws IOException {
         areIndexesChecked |= search.areIndexesChecked();
         var rebuilt = search.takeRebuiltIndexes();
-        if (rebuilt == null) return;
-        disk.rename(rebuilt.timeIndex.path(), files.path(LogFileNames.TIME_INDEX_SUFFIX));
-        disk.rename(rebuilt.offsetIndex.path(), files.path(LogFileNames.OFFSET_INDEX_SUFFIX));
-        offsetIndex = rebuilt.offsetIndex;
-        timeIndex = rebuilt.timeIndex;
-        updateIndexPaths();
+        if (rebuilt == null) return false;
+        disk.rename(rebuilt.timeIndex.path(), files.timeIndexFile());
+        disk.rename(rebuilt.offsetIndex.path(), files.offsetIndexFile());
+        offsetIndex = rebuilt.offsetIndex.copyAt(files::offsetIndexFile);
+        timeIndex = rebuilt.timeIndex.copyAt(files::timeIndexFile);
+        timeIndex.loadLastEntry();
+        return true;
     }
 
     /// Empty indexes for an existing segment, to rebuild them in new files beside the old ones.
@@ -206,7 +209,7 @@ public final class Segment {
     static Segment createIndexes(SegmentView view, int indexIntervalBytes, String suffix) {
         var dir = Objects.requireNonNull(view.path().getParent());
         var segment = new Segment(view.disk(), dir, view.baseOffset(), indexIntervalBytes, 0, 0);
-        segment.setSuffix(suffix);
+        segment.files.setSuffix(suffix);
         return segment;
     }
 
@@ -238,6 +241,12 @@ public final class Segment {
     /// Resets the counters and indexes to the last reliable index entry before `offset`. After that
     /// [SegmentReindex] has to add the following batches again.
     public void rewindTo(long offset) throws IOException {
+        rewindToEntryBefore(offset);
+        offsetIndex.releasePage();
+        timeIndex.releasePage();
+    }
+
+    private void rewindToEntryBefore(long offset) throws IOException {
         areIndexesChecked = true;
         if (!files.hasIndexes()) reset();
         offsetIndex.truncateTo(offset);
@@ -257,7 +266,7 @@ public final class Segment {
         bytesSinceIndexEntry = 0;
         endOffset = baseOffset;
         maxTimestampMs = timeIndex.lastTimestampMs();
-        maxTimestampOffset = timeIndex.offset(timeIndex.count() - 1);
+        maxTimestampOffset = timeIndex.readLastOffset();
     }
 
     private boolean isBatchAt(int position, long lastOffset) throws IOException {
@@ -272,6 +281,7 @@ public final class Segment {
         transactionIndex.close();
         recentBatches.clear();
         files.closeForAppends();
+        finalMaxTimestamp.set(maxTimestampMs);
     }
 
     /// Writes the index entries that are in memory. The time index comes first, so that it never has fewer
@@ -329,6 +339,7 @@ public final class Segment {
     /// Opens the segment for appends.
     public void openForAppends() {
         files.openForAppends();
+        finalMaxTimestamp = new FinalMaxTimestamp();
         areIndexesChecked = true;
     }
 
@@ -336,20 +347,9 @@ public final class Segment {
         return files;
     }
 
-    /// Renames the files of a closed segment to another suffix; see [SegmentFileSet#rename].
-    public void rename(String newSuffix) throws IOException {
-        files.rename(newSuffix);
-        updateIndexPaths();
-    }
-
-    private void setSuffix(String newSuffix) {
-        files.setSuffix(newSuffix);
-        updateIndexPaths();
-    }
-
-    private void updateIndexPaths() {
-        offsetIndex.onRenamed(files.path(LogFileNames.OFFSET_INDEX_SUFFIX));
-        timeIndex.onRenamed(files.path(LogFileNames.TIME_INDEX_SUFFIX));
+    /// The largest timestamp of this segment, if it is closed.
+    public FinalMaxTimestamp finalMaxTimestamp() {
+        return finalMaxTimestamp;
     }
 
     /// The aborted transactions whose markers are in this segment.

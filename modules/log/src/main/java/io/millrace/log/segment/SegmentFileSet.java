@@ -37,12 +37,25 @@ public final class SegmentFileSet {
         this.baseOffset = baseOffset;
     }
 
-    Path path(String suffix) {
+    private Path path(String suffix) {
         return LogFileNames.of(dir, baseOffset, OFFSET_SUFFIXES.contains(suffix) ? suffix : suffix + nameSuffix);
     }
 
     public Path recordFile() {
         return path(LogFileNames.LOG_SUFFIX);
+    }
+
+    Path offsetIndexFile() {
+        return path(LogFileNames.OFFSET_INDEX_SUFFIX);
+    }
+
+    Path timeIndexFile() {
+        return path(LogFileNames.TIME_INDEX_SUFFIX);
+    }
+
+    /// Its name never changes, so any thread may ask.
+    Path transactionIndexFile() {
+        return path(LogFileNames.TRANSACTION_INDEX_SUFFIX);
     }
 
     /// The size of the file with the records.
@@ -59,7 +72,7 @@ public final class SegmentFileSet {
 
     /// Whether both index files exist.
     boolean hasIndexes() {
-        return disk.exists(path(LogFileNames.OFFSET_INDEX_SUFFIX)) && disk.exists(path(LogFileNames.TIME_INDEX_SUFFIX));
+        return disk.exists(offsetIndexFile()) && disk.exists(timeIndexFile());
     }
 
     /// Opens the segment for appends: its file will be opened for writing.
@@ -156,7 +169,7 @@ public final class SegmentFileSet {
 
     /// Renames the files of a closed segment to another suffix: the indexes first, which can be rebuilt, then
     /// the records.
-    void rename(String newSuffix) throws IOException {
+    public void rename(String newSuffix) throws IOException {
         close();
         var oldPaths = SEGMENT_SUFFIXES.stream().map(this::path).toList();
         setSuffix(newSuffix);

@@ -121,7 +121,7 @@ public record SegmentView(
     public boolean hasMaxTimestamp(DiskFile file) throws IOException {
         if (!isClosed || timeIndex.count() == 0 || !disk.exists(timeIndex.path())) return false;
         if (timeIndex.lastTimestampMs() == 0) return false; // a power failure leaves zeros for an unsynced entry
-        long offset = timeIndex.offset(timeIndex.count() - 1);
+        long offset = timeIndex.readLastOffset();
         if (offset < baseOffset || offset >= endOffset) return false;
         if (offset == endOffset - 1) return true;
         var cursor = cursorAtOrBefore(file, endOffset - 1);

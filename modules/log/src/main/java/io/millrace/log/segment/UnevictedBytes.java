@@ -90,10 +90,18 @@ public final class UnevictedBytes {
     ///
     /// @param limitBytes where the written bytes of the segment end
     public synchronized void onLookup(int limitBytes, long nowNs) {
-        ranges.removeIf(range -> nowNs - range.atNs() >= INTERVAL_NS);
+        expire(nowNs);
         var added = new Range(Math.max(addedEndBytes, appended.firstPositionBytes(nowNs)), limitBytes, nowNs);
         if (!added.isEmpty()) add(added);
         addedEndBytes = limitBytes;
+    }
+
+    /// Forgets what has been known for too long. Returns whether nothing is known any more.
+    public synchronized boolean expire(long nowNs) {
+        boolean hasChanged = ranges.removeIf(range -> nowNs - range.atNs() >= INTERVAL_NS);
+        // an empty list would keep its array
+        if (hasChanged && ranges.isEmpty()) ranges = new ArrayList<>();
+        return ranges.isEmpty();
     }
 
     /// Adds what a lookup has verified, unless anything was invalidated meanwhile: it may have come from the disk
@@ -112,7 +120,7 @@ public final class UnevictedBytes {
     public synchronized void clear() {
         appended = new FreshBytes(INTERVAL_NS);
         addedEndBytes = 0;
-        ranges.clear();
+        ranges = new ArrayList<>();
         invalidations++;
     }
 
@@ -130,13 +138,13 @@ public final class UnevictedBytes {
 
     /// Makes lookups verify a range again.
     public synchronized void forget(int fromBytes, int toBytes) {
-        var remaining = new ArrayList<Range>(2 * ranges.size());
+        var remaining = new ArrayList<Range>();
         for (var range : ranges) {
             remaining.add(range.within(0, fromBytes));
             remaining.add(range.within(toBytes, Integer.MAX_VALUE));
         }
         remaining.removeIf(Range::isEmpty);
-        ranges = remaining;
+        ranges = new ArrayList<>(remaining);
         sortAndLimit();
         invalidations++;
     }

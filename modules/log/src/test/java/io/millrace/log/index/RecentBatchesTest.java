@@ -24,6 +24,18 @@ class RecentBatchesTest {
     }
 
     @Test
+    void anOffsetInAGapFindsTheNextBatch() {
+        batches.add(10, 12, 0, 100);
+        batches.add(20, 23, 100, 70);
+        batches.add(23, 24, 170, 80);
+
+        assertEquals(new BatchPosition(10, 12, 0, 100), batches.find(11));
+        assertEquals(new BatchPosition(20, 23, 100, 70), batches.find(12));
+        assertEquals(new BatchPosition(20, 23, 100, 70), batches.find(22));
+        assertEquals(new BatchPosition(23, 24, 170, 80), batches.find(23));
+    }
+
+    @Test
     void noAppendAllocatesMuch() {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         add(0);

@@ -153,7 +153,7 @@ class TransactionIndexTest {
     void onlyTheNewestEntriesAreInMemory() throws IOException {
         var rig = new CompactionFixture();
         var disk = rig.rig.disk;
-        var index = new TransactionIndex(disk, rig.dir().resolve("some" + LogFileNames.TRANSACTION_INDEX_SUFFIX));
+        var index = new TransactionIndex(disk, () -> rig.dir().resolve("some" + LogFileNames.TRANSACTION_INDEX_SUFFIX));
         for (long i = 0; i < 1_000; i++) index.add(new AbortedTransaction(7, 2 * i, 2 * i + 1, 2 * i));
         long first = 2 * (1_000 - TransactionIndex.MAX_CACHED);
         assertFalse(index.isCachedFrom(first - 1));

@@ -149,7 +149,7 @@ class TimeLookupTest {
     }
 
     @Test
-    void aLookupSurvivesTheDeletionOfItsSegments() throws IOException, MalformedRecords {
+    void aSearchGoesOnAfterTheDeletionOfItsSegments() throws IOException, MalformedRecords {
         var rig = new LogFixture("segment.bytes", "300");
         var log = rig.open();
         for (int i = 0; i < 20; i++) log.append(LogFixture.batch(1, 50, 100 + i), 1);
@@ -160,7 +160,12 @@ class TimeLookupTest {
         rig.work.runEverything();
         while (log.applyRetention() > 0) rig.work.runDelayed();
 
-        var found = lookup.find().orElseThrow();
+        var reader = new UncompressedRecordReader();
+        assertEquals(Optional.empty(), lookup.find());
+        var found = log.reader()
+                .byTime(100, lookup.searchedEnd(), Long.MAX_VALUE, reader)
+                .find()
+                .orElseThrow();
         assertTrue(found.offset() > 0 && found.offset() <= 10, "found " + found);
     }
 }

@@ -64,8 +64,8 @@ class SegmentViewTest {
     }
 
     private static SegmentView view(RenamingDisk disk, Path path) {
-        var offsets = new OffsetIndex(disk, LogFileNames.of(DIR, 0, LogFileNames.OFFSET_INDEX_SUFFIX), 0, 0);
-        var times = new TimeIndex(disk, LogFileNames.of(DIR, 0, LogFileNames.TIME_INDEX_SUFFIX), 0, 0);
+        var offsets = new OffsetIndex(disk, () -> LogFileNames.of(DIR, 0, LogFileNames.OFFSET_INDEX_SUFFIX), 0, 0);
+        var times = new TimeIndex(disk, () -> LogFileNames.of(DIR, 0, LogFileNames.TIME_INDEX_SUFFIX), 0, 0);
         return new SegmentView(disk, path, 0, 5, SIZE, true, offsets, times);
     }
 
