@@ -8,6 +8,7 @@ import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.FramedPayload;
 import io.millrace.registry.schema.RecordPart;
 import io.millrace.registry.schema.SchemaId;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,8 +37,9 @@ public final class SchemaChecks implements RecordSchemas {
     private record Question(
             String topic, RecordPart part, @Nullable SchemaId id) {}
 
+    /// @param lookup  its schemas may have left the cache of the registry, so they give way when the heap is short
     /// @param untilNs when it is looked up again
-    private record Answer(Lookup lookup, long untilNs) {}
+    private record Answer(SoftReference<Lookup> lookup, long untilNs) {}
 
     private final SchemaStore store;
     private final long foundNs;
@@ -100,15 +102,16 @@ public final class SchemaChecks implements RecordSchemas {
     private Lookup find(String topic, RecordPart part, @Nullable SchemaId id) {
         var question = new Question(topic, part, id);
         var answer = known.get(question);
-        if (answer != null && System.nanoTime() - answer.untilNs < 0) return answer.lookup;
+        var earlier = answer == null ? null : answer.lookup.get();
+        if (answer != null && earlier != null && System.nanoTime() - answer.untilNs < 0) return earlier;
         var lookup = id == null
                 ? store.findSubject(part.subject(topic))
                 : store.findSchemas(new SchemaQuery(topic, part, id));
         if (lookup instanceof Lookup.Unavailable) {
-            if (answer == null || !(answer.lookup instanceof Lookup.Found || id == null)) return lookup;
+            if (earlier == null || !(earlier instanceof Lookup.Found || id == null)) return lookup;
             // It still counts, and the next records do not wait for the topic, too.
-            remember(question, answer.lookup, missingNs);
-            return answer.lookup;
+            remember(question, earlier, missingNs);
+            return earlier;
         }
         remember(question, lookup, lookup instanceof Lookup.Found ? foundNs : missingNs);
         return lookup;
@@ -116,6 +119,6 @@ public final class SchemaChecks implements RecordSchemas {
 
     private void remember(Question question, Lookup lookup, long durationNs) {
         if (known.size() >= MAX_KNOWN) known.clear();
-        known.put(question, new Answer(lookup, System.nanoTime() + durationNs));
+        known.put(question, new Answer(new SoftReference<>(lookup), System.nanoTime() + durationNs));
     }
 }

@@ -295,6 +295,7 @@ public final class SchemaStore {
     }
 
     private Snapshot snapshotOf(SchemaTopic read) {
+        schemas.fitBeside(read.registry().sizeBytes(), MAX_BYTES);
         return new Snapshot(read.registry().copy(schemas), read.id(), read.position(), readProblem);
     }
 

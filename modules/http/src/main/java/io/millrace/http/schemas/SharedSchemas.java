@@ -3,6 +3,7 @@ package io.millrace.http.schemas;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;
+import io.millrace.registry.schema.ParsedSize;
 import io.millrace.registry.schema.SchemaSource;
 import io.millrace.registry.schema.SchemaType;
 import io.millrace.registry.state.RecentSchemas;
@@ -23,6 +24,9 @@ final class SharedSchemas implements SchemaWork {
     /// Comparisons of one schema with others. At the limit they are forgotten.
     private static final int MAX_COMPARISONS = 1_000;
 
+    /// A schema that would take more is not parsed.
+    private static final long MAX_SCHEMA_BYTES = Runtime.getRuntime().maxMemory() / 4 * 3;
+
     /// Guarded by itself.
     private final RecentSchemas recent = new RecentSchemas();
 
@@ -36,12 +40,25 @@ final class SharedSchemas implements SchemaWork {
         var known = find(type, source);
         if (known != null) return new Parsed(known);
         if (source.characters() <= MAX_SMALL_CHARACTERS) return parseNow(type, source);
+        long bytes = ParsedSize.of(type, source);
+        if (bytes > MAX_SCHEMA_BYTES)
+            return new ParseResult.Invalid(
+                    "With its references, it needs up to %d MB of memory: give the nodes a larger heap"
+                            .formatted(bytes >> 20));
         largeSchema.lock();
         try {
             var parsedMeanwhile = find(type, source);
             return parsedMeanwhile == null ? parseNow(type, source) : new Parsed(parsedMeanwhile);
         } finally {
             largeSchema.unlock();
+        }
+    }
+
+    /// Gives the parsed schemas what the stored schemas leave of their share of the heap: at most half of the share,
+    /// and at least an eighth.
+    void fitBeside(long storedBytes, long shareBytes) {
+        synchronized (recent) {
+            recent.setMaxBytes(Math.clamp(shareBytes - storedBytes, shareBytes / 8, shareBytes / 2));
         }
     }
 

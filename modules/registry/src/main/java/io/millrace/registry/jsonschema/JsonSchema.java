@@ -16,6 +16,7 @@ import io.millrace.registry.schema.EncodedRecord;
 import io.millrace.registry.schema.EncodedRecord.Encoded;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParsedSchema;
+import io.millrace.registry.schema.ParsedSize;
 import io.millrace.registry.schema.SchemaSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -34,12 +35,13 @@ public final class JsonSchema implements ParsedSchema {
     private final Tolerance tolerance;
     private final JsonSchema lenient;
 
-    private JsonSchema(JsonValue document, SchemaBundle bundle, Tolerance tolerance) {
+    private JsonSchema(JsonValue document, SchemaBundle bundle, ValidatorPool validators, Tolerance tolerance) {
         this.document = document;
         this.bundle = bundle;
         this.tolerance = tolerance;
-        validators = new ValidatorPool(bundle);
-        lenient = tolerance == Tolerance.LENIENT ? this : new JsonSchema(document, bundle, Tolerance.LENIENT);
+        this.validators = validators;
+        lenient =
+                tolerance == Tolerance.LENIENT ? this : new JsonSchema(document, bundle, validators, Tolerance.LENIENT);
     }
 
     /// Parses a schema and those that it refers to.
@@ -55,7 +57,8 @@ public final class JsonSchema implements ParsedSchema {
             source.referenced().forEach((name, text) -> referenced.put(name, JsonValues.parse(text)));
             var bundle = SchemaBundle.join(document, referenced);
             if (source.isNew()) checkExpressions(bundle);
-            return new ParseResult.Parsed(new JsonSchema(document, bundle, Tolerance.USUAL));
+            var validators = new ValidatorPool(bundle, ParsedSize.tokens(source));
+            return new ParseResult.Parsed(new JsonSchema(document, bundle, validators, Tolerance.USUAL));
         } catch (RuntimeException e) { // the library throws exceptions of many classes for invalid schemas
             return new ParseResult.Invalid("Not a valid JSON Schema: " + e.getMessage());
         }
@@ -94,6 +97,11 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public List<String> obstaclesToRead(ParsedSchema writer) {
         return JsonSchemaCompatibility.obstacles(bundle, ((JsonSchema) writer).bundle, tolerance);
+    }
+
+    @Override
+    public long bytesForRecords() {
+        return validators.idleBytes();
     }
 
     @Override

@@ -68,6 +68,11 @@ final class RecordValidator {
         return new RecordValidator(bundle.draft(), registry -> registry.getSchema(toNode(bundle.document())));
     }
 
+    /// About how much heap its compiled patterns take.
+    long patternBytes() {
+        return patterns.sizeBytes();
+    }
+
     /// What is wrong with a schema itself; empty if nothing is.
     static String problemOf(JsonValue schema) {
         var draft = Draft.of(schema);

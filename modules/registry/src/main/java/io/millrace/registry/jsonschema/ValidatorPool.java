@@ -13,12 +13,23 @@ final class ValidatorPool {
     /// Further validators are dropped after their record.
     private static final int MAX_IDLE = 16;
 
+    /// The heap of a validator that has used every part of its schema: in itself, and for each word or bracket.
+    private static final int VALIDATOR_BYTES = 8_000;
+
+    private static final int TOKEN_BYTES = 400;
+
     private final SchemaBundle bundle;
+    private final long validatorBytes;
+
+    /// Written under the lock, and read by the thread that limits the cache of schemas.
+    private volatile long idleBytes;
 
     /// Shared by all threads that check records; guarded by this pool.
-    private final ArrayDeque<RecordValidator> idle = new ArrayDeque<>();
+    private final ArrayDeque<RecordValidator> idle = new ArrayDeque<>(0);
 
-    ValidatorPool(SchemaBundle bundle) {
+    /// @param tokens see `ParsedSize#tokens`
+    ValidatorPool(SchemaBundle bundle, long tokens) {
+        this.validatorBytes = VALIDATOR_BYTES + TOKEN_BYTES * tokens;
         this.bundle = bundle;
     }
 
@@ -34,10 +45,24 @@ final class ValidatorPool {
     }
 
     private synchronized @Nullable RecordValidator poll() {
-        return idle.poll();
+        var validator = idle.poll();
+        countIdle();
+        return validator;
     }
 
     private synchronized void release(RecordValidator validator) {
         if (idle.size() < MAX_IDLE) idle.push(validator);
+        countIdle();
+    }
+
+    private void countIdle() {
+        long bytes = 0;
+        for (var validator : idle) bytes += validatorBytes + validator.patternBytes();
+        idleBytes = bytes;
+    }
+
+    /// About how much heap the idle validators take.
+    long idleBytes() {
+        return idleBytes;
     }
 }

@@ -59,6 +59,11 @@ public interface ParsedSchema {
         return restOfHeader == null ? decode(payload) : decode(restOfHeader, payload);
     }
 
+    /// About how much heap it keeps to check the next records, which only JSON Schema does. Any thread may ask.
+    default long bytesForRecords() {
+        return 0;
+    }
+
     /// Encodes JSON as [#decode] returns it, to what follows the schema id in a record.
     EncodedRecord encode(JsonValue value);
 }

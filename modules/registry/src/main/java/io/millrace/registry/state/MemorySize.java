@@ -19,7 +19,7 @@ final class MemorySize {
 
     static long of(SchemaVersion schema) {
         var content = schema.content();
-        long size = VERSION + content.text().length() + of(content.metadata()) + of(content.ruleSet());
+        long size = VERSION + ofText(content.text()) + of(content.metadata()) + of(content.ruleSet());
         for (var reference : content.references()) {
             size += 2 * OBJECT + reference.name().length() + reference.subject().length();
         }
@@ -37,11 +37,16 @@ final class MemorySize {
         return OBJECT + subject.length() + of(fields);
     }
 
+    /// One character that is not in Latin-1 makes all characters of a string take two bytes.
+    private static long ofText(String text) {
+        return (text.chars().allMatch(character -> character <= 0xff) ? 1L : 2L) * text.length();
+    }
+
     private static long of(@Nullable JsonValue value) {
         long size = OBJECT;
         switch (value) {
             case null -> size = 0;
-            case JsonString(var text) -> size += text.length();
+            case JsonString(var text) -> size += ofText(text);
             case JsonArray(var items) -> {
                 for (var item : items) size += of(item);
             }

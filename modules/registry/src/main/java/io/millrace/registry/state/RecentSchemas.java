@@ -6,6 +6,7 @@ import io.millrace.registry.protobuf.ProtobufSchema;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;
+import io.millrace.registry.schema.ParsedSize;
 import io.millrace.registry.schema.SchemaSource;
 import io.millrace.registry.schema.SchemaType;
 import java.util.LinkedHashMap;
@@ -15,14 +16,24 @@ import org.jspecify.annotations.Nullable;
 /// Parses schemas, and remembers those that were used last. It belongs to one thread at a time.
 public final class RecentSchemas implements SchemaWork {
 
-    /// How much text the remembered schemas have together. If it is more, those that were used least recently are
-    /// parsed again when they are needed.
-    private static final long MAX_CHARACTERS = 4_000_000;
+    private static final long DEFAULT_MAX_BYTES = 64 << 20;
+
+    /// Schemas grow when they check records, so their sizes are added up anew after so many uses.
+    private static final int USES_PER_COUNT = 16;
 
     private record Key(SchemaType type, SchemaSource source) {}
 
-    private final LinkedHashMap<Key, ParsedSchema> schemas = new LinkedHashMap<>(16, 0.75f, true);
-    private long characters;
+    private record Entry(ParsedSchema schema, long parsedBytes) {
+
+        long sizeBytes() {
+            return parsedBytes + schema.bytesForRecords();
+        }
+    }
+
+    private final LinkedHashMap<Key, Entry> schemas = new LinkedHashMap<>(16, 0.75f, true);
+    private long maxBytes = DEFAULT_MAX_BYTES;
+    private long sizeBytes;
+    private int uses;
 
     @Override
     public ParseResult parse(SchemaType type, SchemaSource source) {
@@ -49,15 +60,31 @@ public final class RecentSchemas implements SchemaWork {
 
     /// Null if it is not remembered.
     public @Nullable ParsedSchema find(SchemaType type, SchemaSource source) {
-        return schemas.get(new Key(type, source));
+        var entry = schemas.get(new Key(type, source));
+        if (++uses % USES_PER_COUNT == 0) {
+            sizeBytes = schemas.values().stream().mapToLong(Entry::sizeBytes).sum();
+            evict();
+        }
+        return entry == null ? null : entry.schema();
     }
 
     public void add(SchemaType type, SchemaSource source, ParsedSchema schema) {
-        if (schemas.put(new Key(type, source), schema) == null) characters += source.characters();
-        var oldest = schemas.keySet().iterator();
-        while (characters > MAX_CHARACTERS && oldest.hasNext()) {
-            characters -= oldest.next().source.characters();
-            oldest.remove();
-        }
+        var entry = new Entry(schema, ParsedSize.of(type, source));
+        // it would push out all other schemas, and then itself
+        if (entry.sizeBytes() > maxBytes) return;
+        if (schemas.put(new Key(type, source), entry) == null) sizeBytes += entry.sizeBytes();
+        evict();
+    }
+
+    /// Sets how much heap the remembered schemas may take. Those that were used least recently are parsed again when
+    /// they are needed.
+    public void setMaxBytes(long bytes) {
+        maxBytes = bytes;
+        evict();
+    }
+
+    private void evict() {
+        while (sizeBytes > maxBytes && !schemas.isEmpty())
+            sizeBytes -= schemas.pollFirstEntry().getValue().sizeBytes();
     }
 }

@@ -23,6 +23,11 @@ public final class Patterns {
 
     private static final int STEPS_PER_BACKTRACKING_ACCESS = 3;
 
+    /// The heap of a compiled expression, and of each of its instructions with the state of a matcher.
+    private static final int PATTERN_BYTES = 2_000;
+
+    private static final int INSTRUCTION_BYTES = 200;
+
     private sealed interface Compiled {}
 
     private record Linear(com.google.re2j.Pattern pattern, long stepsPerAccess) implements Compiled {}
@@ -63,6 +68,11 @@ public final class Patterns {
     /// Whether it is certain that no text matches both expressions.
     public static boolean areDisjoint(String one, String other) {
         return Prefix.of(one).excludes(Prefix.of(other));
+    }
+
+    /// About how much heap the compiled expressions take.
+    public long sizeBytes() {
+        return (long) PATTERN_BYTES * compiled.size() + INSTRUCTION_BYTES * instructions;
     }
 
     /// Begins the next record.

@@ -1,0 +1,129 @@
+package io.millrace.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import io.millrace.model.HeapSize;
+import io.millrace.registry.schema.DecodedRecord;
+import io.millrace.registry.schema.ParseResult;
+import io.millrace.registry.schema.ParseResult.Parsed;
+import io.millrace.registry.schema.ParsedSchema;
+import io.millrace.registry.schema.ParsedSize;
+import io.millrace.registry.schema.SchemaSource;
+import io.millrace.registry.schema.SchemaType;
+import io.millrace.registry.state.RecentSchemas;
+import io.millrace.registry.state.RegistryRecord.SchemaChange;
+import io.millrace.registry.state.RegistryState;
+import io.millrace.registry.state.SchemaContent;
+import io.millrace.registry.state.SchemaVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Compares the sizes that the limits of the registry assume with real objects.
+class SchemaMemoryTest {
+
+    /// A schema whose `@` stands for a list of parts, in which `#` stands for their number.
+    enum Shape {
+        PROTOBUF_EVENTS(
+                SchemaType.PROTOBUF,
+                "syntax = \"proto3\"; package shop; @",
+                "message Event# { string id = 1; int64 amount = 2; }",
+                " "),
+        PROTOBUF_FIELDS(SchemaType.PROTOBUF, "syntax=\"proto3\";message M{@}", "bool a#=#;", ""),
+        PROTOBUF_EMPTY_MESSAGES(SchemaType.PROTOBUF, "syntax=\"proto3\";@", "message M#{}", ""),
+        PROTOBUF_IMPORTS(
+                SchemaType.PROTOBUF,
+                "syntax=\"proto3\";import \"google/protobuf/struct.proto\";message M{@}",
+                "google.protobuf.Struct a#=#;",
+                ""),
+        AVRO_FIELDS(
+                SchemaType.AVRO,
+                "{\"type\":\"record\",\"name\":\"R\",\"fields\":[@]}",
+                "{\"name\":\"a#\",\"type\":\"int\"}",
+                ","),
+        AVRO_UNIONS(
+                SchemaType.AVRO,
+                "{\"type\":\"record\",\"name\":\"R\",\"fields\":[@]}",
+                "{\"name\":\"a#\",\"type\":[\"null\",\"int\",\"long\",\"string\"],\"default\":null}",
+                ","),
+        JSON_PROPERTIES(SchemaType.JSON, "{\"properties\":{@}}", "\"a#\":{\"type\":\"string\",\"maxLength\":9}", ","),
+        JSON_PATTERNS(SchemaType.JSON, "{\"properties\":{@}}", "\"a#\":{\"pattern\":\"^[a-z#]{1,40}$\"}", ","),
+        JSON_EMPTY_PROPERTIES(SchemaType.JSON, "{\"properties\":{@}}", "\"a#\":{}", ",");
+
+        private final SchemaType type;
+        private final String whole;
+        private final String part;
+        private final String separator;
+
+        Shape(SchemaType type, String whole, String part, String separator) {
+            this.type = type;
+            this.whole = whole;
+            this.part = part;
+            this.separator = separator;
+        }
+
+        SchemaSource source(int parts) {
+            return new SchemaSource(whole.replace("@", repeat(part, parts, separator)), Map.of(), true);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aParsedSchemaIsNoLargerThanAssumedAfterUse(Shape shape) {
+        for (int parts : List.of(1, 100)) {
+            var source = shape.source(parts);
+            var first = use(shape.type, RecentSchemas.parseNow(shape.type, source), parts);
+            var other = shape.source(parts);
+            var second = use(shape.type, RecentSchemas.parseNow(shape.type, other), parts);
+            long bytes = HeapSize.of(first, source, second, other) - HeapSize.of(first, source);
+            HeapSize.assertAtMost(ParsedSize.of(shape.type, source) + second.bytesForRecords(), bytes, second);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PROTOBUF_EVENTS", "AVRO_UNIONS", "JSON_PATTERNS"})
+    void theCacheStaysWithinItsLimitAndKeepsTheLastSchema(Shape shape) {
+        var cache = new RecentSchemas();
+        cache.setMaxBytes(400_000);
+        for (int i = 0; i < 64; i++) use(shape.type, cache.parse(shape.type, shape.source(1 + i % 32)), 1 + i % 32);
+        for (int i = 0; i < 16; i++) assertNotNull(cache.find(shape.type, shape.source(32)));
+
+        var shared = use(shape.type, RecentSchemas.parseNow(shape.type, shape.source(1)), 1);
+        HeapSize.assertAtMost(400_000, HeapSize.of(cache, shared) - HeapSize.of(shared), cache);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"order", "заказ"})
+    void storedSchemasAreNoLargerThanAssumed(String word) {
+        var state = new RegistryState();
+        for (int id = 1; id <= 300; id++) {
+            var text = "{\"type\":\"string\",\"doc\":\"" + id + word.repeat(200) + "\"}";
+            var content = new SchemaContent("AVRO", text, List.of(), null, null);
+            var subject = "topic-" + id + "-value";
+            state.apply(new SchemaChange(subject, 1, new SchemaVersion(subject, 1, id, content, false)));
+        }
+        HeapSize.assertAtMost(state.sizeBytes(), HeapSize.of(state), state);
+    }
+
+    private static ParsedSchema use(SchemaType type, ParseResult result, int parts) {
+        var schema = assertInstanceOf(Parsed.class, result).schema();
+        var _ = schema.normalizedText();
+        if (type == SchemaType.JSON) {
+            var record = "{" + repeat("\"a#\":\"text\"", parts, ",") + "}";
+            assertInstanceOf(DecodedRecord.Decoded.class, schema.decode(record.getBytes(UTF_8)));
+        }
+        return schema;
+    }
+
+    private static String repeat(String part, int count, String separator) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> part.replace("#", Integer.toString(number)))
+                .collect(Collectors.joining(separator));
+    }
+}
