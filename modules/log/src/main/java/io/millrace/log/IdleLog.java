@@ -39,13 +39,17 @@ public final class IdleLog {
     }
 
     /// One step for a log that is idle: requests a flush of what the next start would otherwise have to recover,
-    /// and closes files. Any log forgets its inactive producers.
+    /// and closes files. Any log forgets its inactive producers, and the positions of older batches.
     ///
     /// @param mayOmitDerived whether a small log needs no derived files: releases before 0.4 rely on them
     /// @return whether it has requested syncs of its own
     public boolean flushIfIdle(boolean mayOmitDerived) {
         log.reader().releaseUncached();
         if (!log.isUsable() || tail.unwrittenBytes() > 0) return false;
+        components
+                .segments()
+                .active()
+                .trimRecentBatches(components.partitionDir().clock().monotonicNs());
         log.producers().evict(log.config().producerExpiryMs());
         if (!flushScheduler.isIdle(log.config())) return false;
         tail.closeActiveFile();

@@ -7,7 +7,7 @@ public final class PartitionMemory {
     /// A replica without traffic.
     public static final long DORMANT_REPLICA_BYTES = 1_000;
 
-    /// A replica whose log is open.
+    /// A replica whose log is open, however many records it has got: a leader with two followers and a consumer.
     public static final long ACTIVE_REPLICA_BYTES = 12_000;
 
     /// The metadata of a partition, which every node has.

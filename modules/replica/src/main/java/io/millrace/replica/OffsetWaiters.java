@@ -13,7 +13,11 @@ final class OffsetWaiters<T> {
 
     private record Waiter<T>(long end, T result, long deadlineNs, Promise<T> promise) {}
 
-    private final ArrayDeque<Waiter<T>> waiters = new ArrayDeque<>();
+    /// A queue keeps the array of its largest size, so it is replaced when it has had more waiters and is empty.
+    private static final int KEPT_WAITERS = 32;
+
+    private ArrayDeque<Waiter<T>> waiters = new ArrayDeque<>(0);
+    private boolean hasGrown;
     private long reached;
 
     OffsetWaiters(long reached) {
@@ -30,6 +34,7 @@ final class OffsetWaiters<T> {
         } else {
             insert(waiter);
         }
+        hasGrown |= waiters.size() > KEPT_WAITERS;
         return waiter.promise();
     }
 
@@ -44,6 +49,10 @@ final class OffsetWaiters<T> {
         while (!waiters.isEmpty() && waiters.peekFirst().end() <= offset) {
             var first = waiters.pollFirst();
             first.promise().complete(first.result());
+        }
+        if (hasGrown && waiters.isEmpty()) {
+            waiters = new ArrayDeque<>(0);
+            hasGrown = false;
         }
     }
 

@@ -1,31 +1,32 @@
 package io.millrace.replica;
 
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Listeners that are notified once, when there is more to read.
 final class OneShotListeners {
 
-    private final Set<Runnable> listeners = new LinkedHashSet<>();
+    /// Null without listeners, because a set keeps the table of its largest size.
+    private @Nullable Set<Runnable> listeners;
 
     void add(Runnable listener) {
+        if (listeners == null) listeners = LinkedHashSet.newLinkedHashSet(2);
         listeners.add(listener);
     }
 
     void remove(Runnable listener) {
-        listeners.remove(listener);
+        if (listeners != null && listeners.remove(listener) && listeners.isEmpty()) listeners = null;
     }
 
     int size() {
-        return listeners.size();
+        return listeners == null ? 0 : listeners.size();
     }
 
     /// Removes all listeners, then runs them.
     void notifyListeners() {
-        if (listeners.isEmpty()) return;
-        var notified = List.copyOf(listeners);
-        listeners.clear();
-        notified.forEach(Runnable::run);
+        var notified = listeners;
+        listeners = null;
+        if (notified != null) notified.forEach(Runnable::run);
     }
 }

@@ -27,13 +27,15 @@ final class RepeatedFetches {
     /// A power of two.
     private static final int OFFSETS = 16;
 
+    private static final Report[] NO_REPORTS = {};
+
     private final long[] offsets = new long[OFFSETS];
     private final long[] sinceNs = new long[OFFSETS];
     private final long[] lastNs = new long[OFFSETS];
     private final int[] counts = new int[OFFSETS];
 
-    /// The last report of each slot, whose offset another one may have replaced since.
-    private final @Nullable Report[] reports = new Report[OFFSETS];
+    /// The last report of each slot, whose offset another one may have replaced since. Empty until the first report.
+    private @Nullable Report[] reports = NO_REPORTS;
 
     private record Report(long offset, long atNs) {}
 
@@ -53,6 +55,7 @@ final class RepeatedFetches {
         counts[slot]++;
         if (counts[slot] < MIN_FETCHES || nowNs - sinceNs[slot] < MIN_NS) return false;
         counts[slot] = 0;
+        if (reports.length == 0) reports = new Report[OFFSETS];
         var last = reports[slot];
         if (last != null && last.offset() == offset && nowNs - last.atNs() < REPORT_INTERVAL_NS) return false;
         reports[slot] = new Report(offset, nowNs);

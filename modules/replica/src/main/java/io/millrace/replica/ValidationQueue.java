@@ -41,7 +41,7 @@ final class ValidationQueue {
 
     private final ShardReplication replication;
     private final Appender appender;
-    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
 
     ValidationQueue(ShardReplication replication, Appender appender) {
         this.replication = replication;

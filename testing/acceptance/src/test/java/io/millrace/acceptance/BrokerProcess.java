@@ -233,6 +233,15 @@ final class BrokerProcess implements AutoCloseable {
         return statusKib("VmRSS") * 1024;
     }
 
+    /// What `jcmd` prints for a command to the node's JVM.
+    String jcmd(String command) {
+        var jcmd = Path.of(JavaHome.java()).resolveSibling("jcmd").toString();
+        try (var tool = ChildProcess.start(
+                "jcmd", dataDir(), List.of(jcmd, Long.toString(process().pid()), command))) {
+            return String.join("\n", tool.awaitSuccess().lines());
+        }
+    }
+
     private long statusKib(String name) {
         try (var lines = Files.lines(Path.of("/proc/" + child.pid() + "/status"))) {
             var line =

@@ -26,19 +26,17 @@ class FlightRecorderScenario {
         try (var node = BrokerProcess.start(Map.of())) {
             node.run("topic", "create", "orders", "--partitions", "1");
             node.run("produce", "orders", "first");
-            assertFalse(jcmd(node, "VM.class_hierarchy").contains("MetadataRepository"));
+            assertFalse(node.jcmd("VM.class_hierarchy").contains("MetadataRepository"));
 
-            jcmd(
-                    node,
-                    "JFR.start name=test settings=none "
-                            + EVENTS.stream()
-                                    .map(name -> "+%s#enabled=true +%s#threshold=0ms".formatted(name, name))
-                                    .collect(Collectors.joining(" ")));
+            node.jcmd("JFR.start name=test settings=none "
+                    + EVENTS.stream()
+                            .map(name -> "+%s#enabled=true +%s#threshold=0ms".formatted(name, name))
+                            .collect(Collectors.joining(" ")));
             node.run("produce", "orders", "x".repeat(100_000), "y".repeat(100_000), "z".repeat(100_000));
 
             var file = dir.resolve("node.jfr");
             Await.until("all events", () -> {
-                jcmd(node, "JFR.dump name=test filename=" + file);
+                node.jcmd("JFR.dump name=test filename=" + file);
                 return namesIn(file).containsAll(EVENTS);
             });
         }
@@ -51,16 +49,6 @@ class FlightRecorderScenario {
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static String jcmd(BrokerProcess node, String command) {
-        var jcmd = Path.of(JavaHome.java()).resolveSibling("jcmd").toString();
-        try (var process = ChildProcess.start(
-                "jcmd",
-                node.dataDir(),
-                List.of(jcmd, Long.toString(node.process().pid()), command))) {
-            return String.join("\n", process.awaitSuccess().lines());
         }
     }
 }

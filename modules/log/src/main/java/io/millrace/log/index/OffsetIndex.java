@@ -24,6 +24,11 @@ public final class OffsetIndex extends SparseIndex {
         return entries.getInt(position);
     }
 
+    @Override
+    int maxTailBytes() {
+        return 96 * ENTRY_BYTES;
+    }
+
     public void add(long lastOffset, int positionBytes) throws IOException {
         tailWithSpace().putInt((int) (lastOffset - baseOffset)).putInt(positionBytes);
     }

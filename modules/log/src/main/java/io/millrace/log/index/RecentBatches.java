@@ -43,6 +43,17 @@ public final class RecentBatches {
         if (count < MAX_BATCHES) count++;
     }
 
+    /// Frees the memory of the batches before a position, but keeps a chunk of the last batches.
+    public void trimBefore(int positionBytes) {
+        int first = 0;
+        while (count - first > CHUNK_BATCHES && positionAt(first) < positionBytes) first++;
+        if (Math.ceilDiv(count - first, CHUNK_BATCHES) == Math.ceilDiv(count, CHUNK_BATCHES)) return;
+        var kept = new long[count - first];
+        for (int i = 0; i < kept.length; i++) kept[i] = entry(first + i);
+        clear();
+        for (long entry : kept) addEntry(originOffset + (entry >>> Integer.SIZE), (int) entry);
+    }
+
     /// Forgets all batches, and frees their memory.
     public void clear() {
         chunks = NO_CHUNKS;

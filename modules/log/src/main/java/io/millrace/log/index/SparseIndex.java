@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. The index consists of the first `writtenEntries` entries of the file, then the tail in memory. Further bytes
 ///    in the file are ignored.
 /// 2. No entry is lost while the process runs. A crash loses at most the tail, and recovery rebuilds it.
-/// 3. Memory is bounded: a tail of at most [#MAX_TAIL_BYTES], and one page of the file.
+/// 3. Memory is bounded: a tail of at most [#maxTailBytes], and one page of the file.
 ///
 /// The file is opened for each access and then closed. A lookup works on a copy of the index, so its page is freed
 /// when the lookup ends. The only cache of pages is the page cache of the operating system.
@@ -24,9 +24,6 @@ public abstract class SparseIndex {
 
     /// A multiple of both entry sizes, so that no entry crosses a page boundary.
     static final int PAGE_BYTES = 24 * 682;
-
-    /// Every open log has two tails, so they count for `PartitionMemory`. A full tail is appended to the file.
-    private static final int MAX_TAIL_BYTES = 24 * 32;
 
     private static final int FIRST_TAIL_BYTES = 24 * 4;
 
@@ -54,6 +51,9 @@ public abstract class SparseIndex {
     /// The key of the entry that begins at `position` in `entries`.
     abstract long key(ByteBuffer entries, int position);
 
+    /// A full tail is appended to the file. Every open log has two tails, so they count for `PartitionMemory`.
+    abstract int maxTailBytes();
+
     public final int count() {
         return writtenEntries + tailCount();
     }
@@ -72,7 +72,7 @@ public abstract class SparseIndex {
     }
 
     public final boolean isTailFull() {
-        return tail.position() + entryBytes > MAX_TAIL_BYTES;
+        return tail.position() + entryBytes > maxTailBytes();
     }
 
     /// The tail, with capacity for another entry.
@@ -81,7 +81,7 @@ public abstract class SparseIndex {
             if (isTailFull()) {
                 write();
             } else {
-                int larger = Math.min(MAX_TAIL_BYTES, Math.max(FIRST_TAIL_BYTES, tail.capacity() * 2));
+                int larger = Math.min(maxTailBytes(), Math.max(FIRST_TAIL_BYTES, tail.capacity() * 2));
                 tail = ByteBuffer.allocate(larger).put(tail.flip());
             }
         }

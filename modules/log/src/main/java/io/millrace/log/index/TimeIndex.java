@@ -30,6 +30,12 @@ public final class TimeIndex extends SparseIndex {
         return entries.getLong(position);
     }
 
+    /// Fewer entries than the offset index has, since a busy log adds at most one for each millisecond.
+    @Override
+    int maxTailBytes() {
+        return 32 * ENTRY_BYTES;
+    }
+
     /// Does nothing when `timestampMs` is not larger than the last one.
     public void add(long timestampMs, long offset) throws IOException {
         if (timestampMs <= lastTimestampMs()) return;

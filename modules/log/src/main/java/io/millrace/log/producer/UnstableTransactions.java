@@ -17,7 +17,7 @@ final class UnstableTransactions {
     private record CompletedTransaction(long firstOffset, long markerOffset) {}
 
     private final TreeSet<Long> openOffsets = new TreeSet<>();
-    private final ArrayDeque<CompletedTransaction> completed = new ArrayDeque<>();
+    private final ArrayDeque<CompletedTransaction> completed = new ArrayDeque<>(0);
 
     void onBegin(long firstOffset) {
         openOffsets.add(firstOffset);

@@ -324,6 +324,11 @@ public final class Segment {
         return boundary;
     }
 
+    /// Frees the positions of batches that are not [fresh][#isFresh], since a read of them needs a lookup anyway.
+    public void trimRecentBatches(long nowNs) {
+        recentBatches.trimBefore(freshBytes.firstPositionBytes(nowNs));
+    }
+
     /// Forgets the positions of the last batches, so that reads verify them first.
     public void forgetRecentBatches() {
         recentBatches.clear();

@@ -1,6 +1,7 @@
 package io.millrace.log.index;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -33,6 +34,20 @@ class RecentBatchesTest {
         assertEquals(new BatchPosition(20, 23, 100, 70), batches.find(12));
         assertEquals(new BatchPosition(20, 23, 100, 70), batches.find(22));
         assertEquals(new BatchPosition(23, 24, 170, 80), batches.find(23));
+    }
+
+    @Test
+    void trimmingKeepsTheBatchesFromAPositionOnAndAtLeastAChunk() {
+        for (int i = 0; i < 300; i++) add(i);
+        batches.trimBefore(100 * 200);
+        assertNull(batches.find(2 * 199));
+        assertEquals(new BatchPosition(400, 402, 20_000, 100), batches.find(2 * 200));
+
+        batches.trimBefore(Integer.MAX_VALUE);
+        add(300);
+        assertNull(batches.find(2 * 267));
+        for (int i = 268; i <= 300; i++)
+            assertEquals(new BatchPosition(2L * i, 2L * i + 2, 100 * i, 100), batches.find(2L * i));
     }
 
     @Test
