@@ -24,6 +24,7 @@ public sealed interface Failure {
             case NoSuchUser _, NoSuchSetting _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
+                    MessageTooLarge _,
                     OtherKindOfGroup _,
                     Fenced _,
                     KeyReused _,
@@ -171,6 +172,19 @@ public sealed interface Failure {
         @Override
         public String detail() {
             return "other requests take all memory for messages";
+        }
+    }
+
+    /// A message would take more memory than a node has for its HTTP responses.
+    ///
+    /// @param nextOffset where a reader can go on; after the whole batch if that cannot be decompressed
+    /// @param sizeBytes  decompressed
+    record MessageTooLarge(String topic, int partition, long offset, long nextOffset, long sizeBytes)
+            implements Failure {
+        @Override
+        public String detail() {
+            return "the message at offset %d of partition %d of %s has %d bytes, which need more memory than this node has for HTTP"
+                    .formatted(offset, partition, topic, sizeBytes);
         }
     }
 

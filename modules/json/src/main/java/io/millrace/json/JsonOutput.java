@@ -1,6 +1,5 @@
 package io.millrace.json;
 
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,7 @@ public final class JsonOutput {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().rootValueSeparator("").build();
 
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    private final ChunkedBytes bytes = new ChunkedBytes();
     private final JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes);
 
     public JsonOutput startObject() {
@@ -120,14 +119,12 @@ public final class JsonOutput {
     /// Returns what was written since the last call as UTF-8, and forgets it. The document goes on.
     public byte[] takeBytes() {
         generator.flush();
-        var taken = bytes.toByteArray();
-        bytes.reset();
-        return taken;
+        return bytes.take();
     }
 
     /// Ends the document, and returns it as UTF-8.
     public byte[] toBytes() {
         generator.close();
-        return bytes.toByteArray();
+        return bytes.take();
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.model.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.header.Header;
@@ -18,6 +19,12 @@ import org.xerial.snappy.SnappyError;
 
 /// Reads the records of batches with kafka-clients' codecs: none, gzip, snappy, lz4, zstd.
 public final class KafkaRecordReader implements RecordReader {
+
+    /// A process reads larger records on one thread at a time. A small batch can have a record of 64 MiB, and file
+    /// threads that read such records at the same time would exhaust the heap.
+    private static final int MAX_SMALL_RECORD_BYTES = 4 << 20;
+
+    private static final ReentrantLock LARGE_RECORDS = new ReentrantLock();
 
     private final IntSupplier limit;
 
@@ -34,13 +41,56 @@ public final class KafkaRecordReader implements RecordReader {
     @Override
     public void read(RecordBatch batch, Consumer<LogRecord> visitor) throws MalformedRecords {
         int maxDecompressedBytes = limit.getAsInt();
+        if (!batch.isCompressed() || maxDecompressedBytes <= MAX_SMALL_RECORD_BYTES) {
+            read(batch, maxDecompressedBytes, maxDecompressedBytes, visitor);
+            return;
+        }
+        var once = new VisitorOfNewRecords(visitor);
+        try {
+            read(batch, MAX_SMALL_RECORD_BYTES, maxDecompressedBytes, once);
+        } catch (MalformedRecords _) { // Kafka's iterator fails in the same way for a large record
+            once.restart();
+            LARGE_RECORDS.lock();
+            try {
+                read(batch, maxDecompressedBytes, maxDecompressedBytes, once);
+            } finally {
+                LARGE_RECORDS.unlock();
+            }
+        }
+    }
+
+    /// Passes on each record of a batch once, although the batch is read twice.
+    private static final class VisitorOfNewRecords implements Consumer<LogRecord> {
+
+        private final Consumer<LogRecord> visitor;
+        private int seen;
+        private int passed;
+
+        VisitorOfNewRecords(Consumer<LogRecord> visitor) {
+            this.visitor = visitor;
+        }
+
+        void restart() {
+            seen = 0;
+        }
+
+        @Override
+        public void accept(LogRecord record) {
+            if (++seen <= passed) return;
+            passed++;
+            visitor.accept(record);
+        }
+    }
+
+    private static void read(RecordBatch batch, int maxRecordBytes, int maxBatchBytes, Consumer<LogRecord> visitor)
+            throws MalformedRecords {
         long decompressedBytes = 0;
-        try (var records = open(batch, maxDecompressedBytes)) {
+        try (var records = open(batch, maxRecordBytes)) {
             while (hasNext(records, batch)) {
                 var record = next(records, batch);
                 decompressedBytes += record.sizeInBytes();
-                if (decompressedBytes > maxDecompressedBytes) {
-                    var message = "decompresses to more than " + maxDecompressedBytes + " bytes";
+                if (decompressedBytes > maxBatchBytes) {
+                    var message = "decompresses to more than " + maxBatchBytes + " bytes";
                     throw malformed(batch, new IllegalArgumentException(message));
                 }
                 visitor.accept(fromKafka(record));

@@ -74,7 +74,10 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
 
     /// Checks the sizes that the chunks claim, before snappy-java's stream reads them: it allocates that much first.
     /// Needs no native library.
-    static void checkSizes(ByteBuffer compressed, int maxBytes) throws MalformedRecords {
+    ///
+    /// @return the largest size
+    static long checkSizes(ByteBuffer compressed, int maxBytes) throws MalformedRecords {
+        long largest = 0;
         boolean hasChunks = isHeader(compressed);
         if (hasChunks) compressed.position(compressed.position() + HEADER_BYTES);
         for (var chunk = nextChunk(compressed, hasChunks); chunk != null; chunk = nextChunk(compressed, hasChunks)) {
@@ -82,10 +85,12 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
             try {
                 long bytes = Integer.toUnsignedLong(new ByteBufferAccessor(chunk).readUnsignedVarint());
                 if (bytes > limit) throw malformed("a chunk claims %d bytes, more than %d".formatted(bytes, limit));
+                largest = Math.max(largest, bytes);
             } catch (IllegalArgumentException | BufferUnderflowException e) {
                 throw new MalformedRecords("a chunk of snappy does not begin with its size", e);
             }
         }
+        return largest;
     }
 
     private ByteBuffer decompress(ByteBuffer chunk) throws MalformedRecords, RecordsTooLarge {

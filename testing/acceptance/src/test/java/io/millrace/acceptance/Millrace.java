@@ -13,7 +13,8 @@ import java.util.Map;
 /// Starts Millrace as users do, with the launcher of the unpacked distribution.
 ///
 /// @param release the launcher of this build, or of an earlier release
-record Millrace(Path release) implements BrokerKind {
+/// @param jvmOptions for the nodes, besides those of the tier
+record Millrace(Path release, String jvmOptions) implements BrokerKind {
 
     /// The build has created the start-up cache for these options.
     private static final String OPTIONS_OF_TIER = System.getProperty("tests.node.options", "");
@@ -26,6 +27,15 @@ record Millrace(Path release) implements BrokerKind {
 
     Millrace() {
         this(launcher());
+    }
+
+    Millrace(Path release) {
+        this(release, "");
+    }
+
+    /// This build with a heap of so many MiB; the Helm chart gives a node 256.
+    static Millrace withHeap(int mib) {
+        return new Millrace(launcher(), " -Xmx" + mib + "m");
     }
 
     /// `bin/millrace` of the distribution, or of a source checkout.
@@ -101,7 +111,7 @@ record Millrace(Path release) implements BrokerKind {
     public Map<String, String> environment() {
         // Without an AOT cache the launcher would create one in the background, and slow down the tests.
         var environment = new HashMap<>(S3Server.ENVIRONMENT);
-        environment.putAll(Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JVM_OPTIONS));
+        environment.putAll(Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JVM_OPTIONS + jvmOptions));
         if (!release.equals(launcher())) environment.putAll(Releases.ENVIRONMENT);
         return environment;
     }

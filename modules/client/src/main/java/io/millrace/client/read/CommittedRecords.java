@@ -1,41 +1,87 @@
 package io.millrace.client.read;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure.MessageTooLarge;
+import io.millrace.client.read.BatchMessages.Next;
 import io.millrace.wire.CommittedBatches;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The messages in a fetched part of a partition, without those of aborted transactions and without control
 /// records.
 ///
 /// @param messages   in the order of their offsets
 /// @param nextOffset the first offset after all that was looked at
-public record CommittedRecords(List<StoredMessage> messages, long nextOffset) {
+/// @param tooLarge   the message at `nextOffset`, if no page can have it
+/// @param isPageFull whether further messages have to wait for the next page
+public record CommittedRecords(
+        List<StoredMessage> messages,
+        long nextOffset,
+        @Nullable MessageTooLarge tooLarge,
+        boolean isPageFull) {
+
+    /// Where the messages go.
+    ///
+    /// @param max     of further messages
+    /// @param isEmpty whether the page has no messages of other partitions
+    public record Page(ReadBudget budget, int max, boolean isEmpty) {}
 
     /// @param position the first offset that is wanted; a batch may begin before it
-    /// @param max      of messages
     /// @throws org.apache.kafka.common.errors.CorruptRecordException when the checksum of a batch is wrong
-    public static CommittedRecords of(PartitionData data, long position, int max) {
+    /// @throws ClientException if other requests keep the memory for too long
+    public static CommittedRecords of(String topic, PartitionData data, long position, Page page)
+            throws ClientException, InterruptedException {
         var messages = new ArrayList<StoredMessage>();
         long nextOffset = position;
-        if (!(data.records() instanceof MemoryRecords records)) return new CommittedRecords(messages, nextOffset);
         var committed = new CommittedBatches(data);
+        var records = data.records() instanceof MemoryRecords inMemory ? inMemory : MemoryRecords.EMPTY;
         for (var batch : records.batches()) {
             batch.ensureValid();
             if (committed.accept(batch)) {
-                try (var each = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
-                    while (each.hasNext()) {
-                        var record = each.next();
-                        if (record.offset() < position) continue;
-                        if (messages.size() == max) return new CommittedRecords(messages, record.offset());
-                        messages.add(StoredMessage.of(data.partitionIndex(), record));
-                    }
+                try (var each = new BatchMessages(topic, data.partitionIndex(), batch)) {
+                    var stopped = add(each, position, page, messages);
+                    if (stopped != null) return stopped;
                 }
             }
             nextOffset = Math.max(nextOffset, batch.nextOffset());
         }
-        return new CommittedRecords(messages, nextOffset);
+        return new CommittedRecords(messages, nextOffset, null, false);
+    }
+
+    /// Null if the page has got the rest of the batch.
+    private static @Nullable CommittedRecords add(
+            BatchMessages batch, long position, Page page, List<StoredMessage> messages)
+            throws ClientException, InterruptedException {
+        while (true) {
+            switch (batch.next(position, page.budget(), page.isEmpty() && messages.isEmpty())) {
+                case Next.Message(var message) -> {
+                    if (messages.size() == page.max())
+                        return new CommittedRecords(messages, message.offset(), null, true);
+                    messages.add(message);
+                }
+                case Next.TooLarge(var message) -> {
+                    if (!page.budget().skips(message))
+                        return new CommittedRecords(messages, message.offset(), message, false);
+                }
+                case Next.PageFull(long offset) -> {
+                    return new CommittedRecords(messages, offset, null, true);
+                }
+                case Next.End _ -> {
+                    return null;
+                }
+            }
+        }
+    }
+
+    /// The first page of messages, without a limit for a single message. Never waits.
+    public static CommittedRecords of(PartitionData data, long position, int max) {
+        try {
+            return of("", data, position, new Page(ReadBudget.unlimited(), max, true));
+        } catch (ClientException | InterruptedException e) {
+            throw new AssertionError("a budget without a limit has waited", e);
+        }
     }
 }

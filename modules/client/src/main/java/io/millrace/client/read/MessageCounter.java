@@ -7,6 +7,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.wire.CommittedBatches;
+import io.millrace.wire.RecordCursor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /// Counts the messages that a consumer of committed messages gets from a topic. One thread at a time may use it.
 ///
@@ -176,8 +176,8 @@ public final class MessageCounter {
         var all = batch.countOrNull();
         if (all != null && batch.baseOffset() >= first) return all;
         int count = 0;
-        try (var each = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
-            while (each.hasNext()) if (each.next().offset() >= first) count++;
+        try (var each = new RecordCursor(batch)) {
+            while (each.next()) if (each.offset() >= first) count++;
         }
         return count;
     }

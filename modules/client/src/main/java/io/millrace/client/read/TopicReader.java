@@ -3,8 +3,10 @@ package io.millrace.client.read;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.Failure.MessageTooLarge;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.read.CommittedRecords.Page;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +61,11 @@ public final class TopicReader {
 
     /// Why the last read has left out a partition; `NONE` if it has read all.
     private Errors missing = Errors.NONE;
+
+    /// A message that the last read has stopped at, because no page can have it.
+    private @Nullable MessageTooLarge tooLarge;
+
+    private boolean isPageFull;
 
     /// The partition that the next read begins with, so that none has to wait for the others forever.
     private int firstPartition;
@@ -94,11 +102,19 @@ public final class TopicReader {
     /// Reads what there is now. An empty result is not the end if a partition is [#missing].
     ///
     /// @param max of messages; less are returned if they are large
+    /// @throws ClientException if the only messages to read are too large for the [ReadBudget] of the request
     public List<StoredMessage> read(RequestSender kafka, int max) throws IOException, InterruptedException {
+        return read(kafka, max, ReadBudget.current());
+    }
+
+    /// The same within another budget.
+    public List<StoredMessage> read(RequestSender kafka, int max, ReadBudget budget)
+            throws IOException, InterruptedException {
+        budget.release(); // the caller is done with the previous page
         FETCHES.acquire();
         var before = positions();
         try {
-            return fetchAll(kafka, max);
+            return fetchAll(kafka, max, budget);
         } catch (IOException e) {
             positions.putAll(before); // the caller does not get what was read before the failure
             throw e;
@@ -107,10 +123,13 @@ public final class TopicReader {
         }
     }
 
-    private List<StoredMessage> fetchAll(RequestSender kafka, int max) throws IOException, InterruptedException {
+    private List<StoredMessage> fetchAll(RequestSender kafka, int max, ReadBudget budget)
+            throws IOException, InterruptedException {
         var messages = new ArrayList<StoredMessage>();
         boolean hasAdvanced = true;
         boolean isBehind = false;
+        tooLarge = null;
+        isPageFull = false;
         while (messages.isEmpty() && hasAdvanced) {
             missing = Errors.NONE;
             hasAdvanced = false;
@@ -122,13 +141,15 @@ public final class TopicReader {
                 missing = Errors.LEADER_NOT_AVAILABLE;
             }
             for (var leader : byLeader.entrySet()) {
-                if (messages.size() >= max) break;
+                if (isPageFull) break;
                 for (var data : fetch(kafka, leader.getKey(), leader.getValue(), max)) {
-                    hasAdvanced |= take(kafka, data, max, messages);
+                    hasAdvanced |=
+                            take(kafka, data, new Page(budget, max - messages.size(), messages.isEmpty()), messages);
                     isBehind |= positions.getOrDefault(data.partitionIndex(), 0L) < data.lastStableOffset();
                 }
             }
         }
+        if (messages.isEmpty() && tooLarge != null) throw new ClientException(tooLarge);
         // no records although there are some: the leader is still loading them from its object store
         if (messages.isEmpty() && isBehind && missing == Errors.NONE) missing = Errors.REQUEST_TIMED_OUT;
         return messages;
@@ -168,7 +189,7 @@ public final class TopicReader {
     }
 
     /// Takes over what a leader has sent. Returns whether the position has changed.
-    private boolean take(RequestSender kafka, PartitionData data, int max, List<StoredMessage> messages)
+    private boolean take(RequestSender kafka, PartitionData data, Page page, List<StoredMessage> messages)
             throws IOException, InterruptedException {
         int partition = data.partitionIndex();
         long position = positions.getOrDefault(partition, 0L);
@@ -183,18 +204,21 @@ public final class TopicReader {
             return false;
         }
         endOffsets.put(partition, data.highWatermark());
-        if (messages.size() >= max) return false;
-        var found = committedRecords(kafka, data, position, max - messages.size());
+        if (isPageFull) return false;
+        var found = committedRecords(kafka, data, position, page);
         messages.addAll(found.messages());
         positions.put(partition, found.nextOffset());
-        if (messages.size() >= max) firstPartition = partition + 1;
+        if (tooLarge == null) tooLarge = found.tooLarge();
+        isPageFull = found.isPageFull() || found.messages().size() == page.max();
+        // a large message that did not fit is the first of the next page
+        if (isPageFull) firstPartition = found.messages().isEmpty() ? partition : partition + 1;
         return found.nextOffset() != position;
     }
 
-    private CommittedRecords committedRecords(RequestSender kafka, PartitionData data, long position, int max)
+    private CommittedRecords committedRecords(RequestSender kafka, PartitionData data, long position, Page page)
             throws ClientException, InterruptedException {
         try {
-            return CommittedRecords.of(data, position, max);
+            return CommittedRecords.of(topic, data, position, page);
         } catch (CorruptRecordException e) {
             LOG.warn(
                     "what node {} has received of partition {} of {}, from offset {} on, is damaged",

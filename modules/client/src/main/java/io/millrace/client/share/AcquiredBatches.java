@@ -1,6 +1,10 @@
 package io.millrace.client.share;
 
-import io.millrace.client.read.StoredMessage;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure.MessageTooLarge;
+import io.millrace.client.read.BatchMessages;
+import io.millrace.client.read.BatchMessages.Next;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,10 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,11 @@ final class AcquiredBatches implements AutoCloseable {
     private final MemoryRecords bytes;
     private final Iterator<? extends RecordBatch> batches;
     private final List<Receipt> gaps = new ArrayList<>();
-    private @Nullable CloseableIterator<Record> records;
+
+    /// They stay locked, so that a worker with a Kafka client has a chance to get them before they are dead letters.
+    private final List<Receipt> tooLarge = new ArrayList<>();
+
+    private @Nullable BatchMessages messages;
 
     /// The index in `acquired` of the next offset; the size of the list after the last offset.
     private int run;
@@ -56,24 +61,42 @@ final class AcquiredBatches implements AutoCloseable {
 
     /// The next message; null after the last.
     @Nullable
-    LeasedMessage next() {
+    LeasedMessage next() throws ClientException, InterruptedException {
         while (run < acquired.size()) {
-            var record = nextRecord();
-            while (run < acquired.size() && (record == null || nextOffset < record.offset())) {
-                if (!isDamaged) gaps.add(new Receipt(partition, nextOffset, lease));
-                advance();
+            var next = nextInBatches();
+            if (next instanceof Next.TooLarge(var message)) {
+                leaveOut(message);
+                continue;
             }
-            if (record == null || run == acquired.size() || record.offset() < nextOffset) continue;
-            var message = new LeasedMessage(
+            var message = next instanceof Next.Message(var found) ? found : null;
+            addGapsBefore(message == null ? Long.MAX_VALUE : message.offset());
+            if (message == null || run == acquired.size() || message.offset() < nextOffset) continue;
+            var leased = new LeasedMessage(
                     topic,
-                    StoredMessage.of(partition.index(), record),
+                    message,
                     new Receipt(partition, nextOffset, lease),
                     acquired.get(run).deliveryCount());
             advance();
-            return message;
+            return leased;
         }
         close();
         return null;
+    }
+
+    private void addGapsBefore(long offset) {
+        while (run < acquired.size() && nextOffset < offset) {
+            if (!isDamaged) gaps.add(new Receipt(partition, nextOffset, lease));
+            advance();
+        }
+    }
+
+    private void leaveOut(MessageTooLarge message) {
+        addGapsBefore(message.offset());
+        if (run == acquired.size() || nextOffset >= message.nextOffset()) return;
+        LOG.warn("{}; it stays locked, and is delivered again", message.detail());
+        var _ = ReadBudget.current().skips(message);
+        for (; run < acquired.size() && nextOffset < message.nextOffset(); advance())
+            tooLarge.add(new Receipt(partition, nextOffset, lease));
     }
 
     private void advance() {
@@ -82,15 +105,17 @@ final class AcquiredBatches implements AutoCloseable {
     }
 
     /// Leaves out a damaged batch. Its locks run out, so its records become dead letters if that happens again.
-    private @Nullable Record nextRecord() {
+    private Next nextInBatches() throws ClientException, InterruptedException {
         while (true) {
             try {
-                if (records != null && records.hasNext()) return records.next();
+                // pages are small, so every message may wait for memory
+                var next = messages == null ? new Next.End() : messages.next(nextOffset, ReadBudget.current(), true);
+                if (!(next instanceof Next.End)) return next;
                 close();
-                if (!batches.hasNext()) return null;
+                if (!batches.hasNext()) return next;
             } catch (KafkaException e) {
                 onDamaged(e);
-                return null;
+                return new Next.End();
             }
             open(batches.next());
         }
@@ -100,7 +125,7 @@ final class AcquiredBatches implements AutoCloseable {
         try {
             if (batch.lastOffset() < nextOffset) return;
             batch.ensureValid();
-            if (!batch.isControlBatch()) records = batch.streamingIterator(BufferSupplier.NO_CACHING);
+            if (!batch.isControlBatch()) messages = new BatchMessages(topic, partition.index(), batch);
         } catch (KafkaException e) {
             onDamaged(e);
         }
@@ -119,6 +144,11 @@ final class AcquiredBatches implements AutoCloseable {
     /// The acquired offsets without a record, as far as they are read.
     List<Receipt> gaps() {
         return gaps;
+    }
+
+    /// The acquired offsets whose messages are too large for this node, as far as they are read.
+    List<Receipt> tooLarge() {
+        return tooLarge;
     }
 
     /// All acquired offsets.
@@ -145,7 +175,7 @@ final class AcquiredBatches implements AutoCloseable {
     /// Frees the decompressor of the current batch.
     @Override
     public void close() {
-        if (records != null) records.close();
-        records = null;
+        if (messages != null) messages.close();
+        messages = null;
     }
 }

@@ -46,7 +46,7 @@ public final class LeasedMessages implements AutoCloseable {
     }
 
     /// Whether there is another page.
-    public boolean hasNext() {
+    public boolean hasNext() throws ClientException, InterruptedException {
         while (next == null && current < partitions.size()) {
             next = partitions.get(current).next();
             if (next == null) current++;
@@ -55,7 +55,7 @@ public final class LeasedMessages implements AutoCloseable {
     }
 
     /// The next messages; empty after the last page.
-    public List<LeasedMessage> nextPage() {
+    public List<LeasedMessage> nextPage() throws ClientException, InterruptedException {
         var page = new ArrayList<LeasedMessage>();
         long pageBytes = 0;
         while (pageBytes < PAGE_BYTES && hasNext()) {
@@ -93,6 +93,7 @@ public final class LeasedMessages implements AutoCloseable {
             partition.close();
             gaps.addAll(partition.gaps());
             if (!isDelivered) lost.addAll(partition.receipts());
+            lost.removeAll(new HashSet<>(partition.tooLarge()));
         }
         partitions.clear();
         resize(0);

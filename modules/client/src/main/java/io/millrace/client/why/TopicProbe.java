@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.read.CommittedRecords;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.model.OffsetRange;
 import io.millrace.wire.DeletedOnRequestField;
@@ -76,12 +77,16 @@ record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic t
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(
                         new FetchRequestData.FetchTopic().setTopic(topic.name()).setPartitions(List.of(wanted))));
-        return nodes.ask(leader, _ -> kafka.send(leader, Call.of(request), NodeSurvey.TIMEOUT))
+        var fetched = nodes.ask(leader, _ -> kafka.send(leader, Call.of(request), NodeSurvey.TIMEOUT))
                 .flatMap(response -> response.responses().stream()
                         .flatMap(each -> each.partitions().stream())
                         .findAny())
-                .filter(data -> data.errorCode() == Errors.NONE.code())
-                .map(data -> CommittedRecords.of(data, offset, SAMPLE_RECORDS));
+                .filter(data -> data.errorCode() == Errors.NONE.code());
+        if (fetched.isEmpty()) return Optional.empty();
+        var budget = ReadBudget.current();
+        budget.release();
+        var page = new CommittedRecords.Page(budget, SAMPLE_RECORDS, true);
+        return Optional.of(CommittedRecords.of(topic.name(), fetched.get(), offset, page));
     }
 
     /// The producer of the oldest open transaction in each of these partitions; none without the right to read.

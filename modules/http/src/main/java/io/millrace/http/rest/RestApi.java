@@ -9,6 +9,7 @@ import io.millrace.client.UnansweredException;
 import io.millrace.client.group.MemberKey;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.NodeFetches;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.share.ShareClient;
 import io.millrace.http.rest.cluster.ActivityRoutes;
 import io.millrace.http.rest.cluster.BackupRoutes;
@@ -87,6 +88,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
     private final RouteTable routes = new RouteTable();
     private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
     private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, bodyPermits);
+    private final ReadBudget.Pool readMemory =
+            new ReadBudget.Pool(Runtime.getRuntime().maxMemory() / 4);
     private final int maxRequests;
     private final Semaphore requestPermits;
 
@@ -252,9 +255,17 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                 send(exchange, RestResponse.problem(tooMany()));
                 return;
             }
+            var budget = readMemory.newBudget();
             try {
-                sendWithinMemory(exchange, respond(exchange));
+                ScopedValue.where(ReadBudget.OF_REQUEST, budget).call(() -> {
+                    var response = respond(exchange);
+                    // a stream goes on with its page; any other response counts as a body from here on
+                    if (response.body().hasRemaining()) budget.release();
+                    sendWithinMemory(exchange, response);
+                    return response;
+                });
             } finally {
+                budget.release();
                 requestPermits.release();
             }
         }

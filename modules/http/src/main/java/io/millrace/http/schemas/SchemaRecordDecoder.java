@@ -28,6 +28,9 @@ public final class SchemaRecordDecoder implements RecordDecoder {
     /// Data of other clients can begin like a schema id by chance, with a different one each time. Each is looked up.
     private static final int MAX_SCHEMAS = 50;
 
+    /// Larger data is not decoded: its tree takes many times its size.
+    private static final long MAX_BYTES = Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 128);
+
     private final SchemaStore store;
     private final @Nullable AccessRules rules;
 
@@ -50,6 +53,7 @@ public final class SchemaRecordDecoder implements RecordDecoder {
             Function<SchemaId, SchemaAnswer> schemas =
                     id -> find(new SchemaQuery(producedTo(image, each.topic(), record), part, id), known, access);
             decoded.add(Optional.ofNullable(each.bytesOf(part))
+                    .filter(data -> data.remaining() <= MAX_BYTES)
                     .flatMap(data -> decoding.decode(data, record.lastHeader(part.header()), schemas, _ -> {})));
         }
         return decoded;

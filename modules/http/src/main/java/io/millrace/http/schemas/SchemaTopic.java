@@ -3,6 +3,7 @@ package io.millrace.http.schemas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.KafkaSession;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicReader;
 import io.millrace.client.topic.OffsetLookup;
@@ -125,7 +126,8 @@ final class SchemaTopic {
         long deadlineNs = System.nanoTime() + MAX_PAUSE.toNanos();
         do {
             long before = position;
-            var messages = reader.read(node, RECORDS_PER_READ);
+            // the request that has asked may be decoding a page, and one large record must not stop the registry
+            var messages = reader.read(node, RECORDS_PER_READ, ReadBudget.unlimited());
             if (reader.missing() != Errors.NONE) return reader.missing().message();
             position = reader.positions().getOrDefault(0, 0L);
             end = Math.max(end, reader.endOffsets().getOrDefault(0, 0L));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.client.ClientException;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.StreamedBody;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Sends messages as server-sent events until the client goes. The id of an event says up to where the client has
@@ -36,6 +38,9 @@ final class EventStream implements StreamedBody {
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
 
     private static final byte[] COMMENT = ": waiting for messages\n\n".getBytes(UTF_8);
+
+    private static final byte[] DATA = "\ndata: ".getBytes(UTF_8);
+    private static final byte[] END_OF_EVENT = "\n\n".getBytes(UTF_8);
 
     private final String topic;
     private final MessageSource source;
@@ -75,7 +80,7 @@ final class EventStream implements StreamedBody {
             while (true) {
                 var messages = poll();
                 try {
-                    StreamedBody.send(out, messages.isEmpty() ? COMMENT : events(messages));
+                    writeEvents(messages, out);
                 } catch (IOException e) {
                     source.onLost();
                     throw e;
@@ -114,30 +119,43 @@ final class EventStream implements StreamedBody {
         return !source.memberId().isEmpty();
     }
 
-    private byte[] events(List<StoredMessage> messages) {
-        var events = new ByteArrayOutputStream();
+    private void writeEvents(List<StoredMessage> messages, OutputStream client) throws IOException {
+        var out = StreamedBody.buffered(client);
+        for (var skipped : ReadBudget.current().takeSkipped())
+            writeEvent("event: too_large", json -> SkippedMessages.write(skipped, json), out);
         for (var message : messages) {
             if (hasGroup()) lastOffsets.clear();
             lastOffsets.put(message.partition(), message.offset());
             var id = lastOffsets.entrySet().stream()
                     .map(last -> last.getKey() + ":" + last.getValue())
                     .collect(Collectors.joining(","));
-            var json = new JsonOutput();
-            MessageWriter.write(topic, message, json);
-            events.writeBytes(("id: " + id + "\n" + data(json.toBytes())).getBytes(UTF_8));
+            writeEvent("id: " + id, json -> MessageWriter.write(topic, message, json), out);
         }
-        return events.toByteArray();
+        if (messages.isEmpty()) out.write(COMMENT);
+        out.flush();
     }
 
-    private static byte[] error(Problem problem) {
-        var json = new JsonOutput();
-        problem.writeTo(json);
-        return ("event: error\n" + data(json.toBytes())).getBytes(UTF_8);
+    private static byte[] error(Problem problem) throws IOException {
+        var event = new ByteArrayOutputStream();
+        writeEvent("event: error", problem::writeTo, event);
+        return event.toByteArray();
     }
 
     /// A value may have line breaks between its parts; each line is a field of its own.
-    private static String data(byte[] json) {
-        return "data: " + new String(json, UTF_8).replaceAll("\r\n|\r|\n", "\ndata: ") + "\n\n";
+    private static void writeEvent(String firstLine, Consumer<JsonOutput> content, OutputStream out)
+            throws IOException {
+        var json = new JsonOutput();
+        content.accept(json);
+        byte[] data = json.toBytes();
+        out.write(firstLine.getBytes(UTF_8));
+        for (int start = 0, end = 0; end <= data.length; end++) {
+            if (end < data.length && data[end] != '\r' && data[end] != '\n') continue;
+            out.write(DATA);
+            out.write(data, start, end - start);
+            if (end + 1 < data.length && data[end] == '\r' && data[end + 1] == '\n') end++;
+            start = end + 1;
+        }
+        out.write(END_OF_EVENT);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.read.MessageCost;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicReader;
 import java.io.IOException;
@@ -31,6 +32,9 @@ final class MessageSearch {
     /// With this much it ends at once, before it has looked at every partition. Then older messages may come before
     /// newer ones of other partitions.
     private static final int MAX_BYTES = 4 * MAX_FOUND_BYTES;
+
+    /// The most that the messages of a response take, as [MessageCost] counts; the next search finds the others.
+    private static final long MAX_RESULT_COST = 4L * MAX_BYTES;
 
     /// The searches at the same time; further ones wait. They take at most an eighth of the heap.
     private static final Semaphore SEARCHES =
@@ -217,13 +221,15 @@ final class MessageSearch {
         var next = new TreeMap<Integer, Long>();
         for (var scan : scans) next.put(scan.partition, order == Order.NEWEST ? scan.end : scan.first);
         var messages = new ArrayList<StoredMessage>();
+        long cost = 0;
         for (var each : found) {
             var message = each.message();
-            if (messages.size() < max) messages.add(message);
+            cost += MessageCost.of(message);
+            if (messages.size() < max && (messages.isEmpty() || cost <= MAX_RESULT_COST)) messages.add(message);
             else if (order == Order.NEWEST) next.merge(message.partition(), message.offset() + 1, Math::max);
             else next.merge(message.partition(), message.offset(), Math::min);
         }
-        boolean isComplete = found.size() <= max && scans.stream().allMatch(scan -> scan.first >= scan.end);
+        boolean isComplete = found.size() == messages.size() && scans.stream().allMatch(scan -> scan.first >= scan.end);
         var missing = new TreeSet<Integer>();
         for (var scan : scans) if (!scan.isReachable) missing.add(scan.partition);
         return new Result(messages, next, isComplete, scanned, missing);

@@ -121,7 +121,9 @@ public final class MessageWriter {
 
     /// The text that these bytes stand for; null if they are not UTF-8.
     private static @Nullable String decode(ByteBuffer bytes) {
-        var text = new String(Utils.toArray(bytes), UTF_8);
+        var text = bytes.hasArray()
+                ? new String(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining(), UTF_8)
+                : new String(Utils.toArray(bytes), UTF_8);
         if (text.indexOf(REPLACEMENT) < 0) return text;
         try {
             return UTF_8.newDecoder().decode(bytes.duplicate()).toString();

@@ -4,6 +4,7 @@ import io.millrace.client.group.GroupMember;
 import io.millrace.client.read.MessageSource;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.PartitionSource;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
@@ -36,15 +37,25 @@ public final class ReadRoute implements Route {
             "value_as",
             "group_id",
             "member_id",
-            "auto_commit");
+            "auto_commit",
+            "skip_too_large");
 
     /// A request with the method HEAD ignores these, so that it neither waits nor takes messages from a group.
     public static final Set<String> PARAMETERS_WITH_EFFECT = Set.of("group_id", "member_id", "auto_commit", "timeout");
 
     private static final Set<String> PARAMETERS_WITHOUT_GROUP =
-            Set.of("partition", "offset", "since", "max", "timeout", "decode", "key_as", "value_as");
-    private static final Set<String> PARAMETERS_WITH_GROUP =
-            Set.of("group_id", "member_id", "auto_commit", "offset", "max", "timeout", "decode", "key_as", "value_as");
+            Set.of("partition", "offset", "since", "max", "timeout", "decode", "key_as", "value_as", "skip_too_large");
+    private static final Set<String> PARAMETERS_WITH_GROUP = Set.of(
+            "group_id",
+            "member_id",
+            "auto_commit",
+            "offset",
+            "max",
+            "timeout",
+            "decode",
+            "key_as",
+            "value_as",
+            "skip_too_large");
 
     private static final int DEFAULT_MAX = 500;
     private static final int MAX_MAX = 10_000;
@@ -71,6 +82,7 @@ public final class ReadRoute implements Route {
         if (decoding(request) != null && isStream)
             throw Problem.invalid(
                     "a stream has no decoded messages", "leave out decode, key_as and value_as, or the header Accept");
+        if (request.flag("skip_too_large", false)) ReadBudget.current().skipTooLarge();
         var topic = PartitionLeaders.require(request.kafka(), request.parameter("topic"));
         if (group.isPresent()) {
             BrowserRequests.checkChange(request.headers());
@@ -140,6 +152,7 @@ public final class ReadRoute implements Route {
             source.nextOffsets().forEach((partition, offset) -> out.field(partition.toString(), offset));
             out.endObject();
             if (decoded != null) decoded.writeTo(out);
+            SkippedMessages.writeTo(out);
             if (!source.memberId().isEmpty()) out.field("member_id", source.memberId());
             out.endObject();
         });

@@ -1,7 +1,9 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.read.MessageCost;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.PartitionSource;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
@@ -78,8 +80,11 @@ public final class SearchRoute implements Route {
                 time(request, "until", Long.MAX_VALUE),
                 field(request));
         var timeout = Duration.ofMillis(request.number("timeout", 0, 0, MAX_TIMEOUT_MS));
+        var budget = ReadBudget.current();
+        budget.skipTooLarge();
         var result =
                 timeout.isZero() ? search(request, topic, filter, max) : await(request, topic, filter, max, timeout);
+        budget.awaitResize(result.messages().stream().mapToLong(MessageCost::of).sum());
         var decoded = MessageDecoding.of(request, decoder).decode(topic.name(), result.messages());
         return RestResponse.json(200, out -> {
             out.startObject().startArray("messages");
@@ -88,6 +93,7 @@ public final class SearchRoute implements Route {
             result.next().forEach((partition, offset) -> out.field(partition.toString(), offset));
             out.endObject();
             decoded.writeTo(out);
+            SkippedMessages.writeTo(out);
             out.field("complete", result.isComplete())
                     .field("scanned", result.scanned())
                     .field("missing_partitions", List.copyOf(result.missing()))

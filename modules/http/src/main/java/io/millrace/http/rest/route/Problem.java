@@ -77,6 +77,13 @@ public final class Problem extends Exception {
             case Failure.NoSuchPartition _ -> of(404, "no such partition", failure.detail(), "leave the partition out");
             case Failure.OffsetAfterEnd read ->
                 invalid(failure.detail(), "begin with offset=%d to wait for new messages".formatted(read.end()));
+            case Failure.MessageTooLarge message ->
+                of(
+                        413,
+                        "message too large",
+                        failure.detail(),
+                        "read it with a Kafka client or millrace consume, or give the node a larger heap; a read of messages goes on at offset %d with skip_too_large=true"
+                                .formatted(message.nextOffset()));
             case Failure.OtherKindOfGroup(var group) ->
                 of(
                         409,

@@ -1,5 +1,7 @@
 package io.millrace.http.rest.route;
 
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -12,6 +14,25 @@ public interface StreamedBody extends AutoCloseable {
 
     @Override
     void close();
+
+    /// A buffer for what is too large for [#send]. It sends its first byte in the same way.
+    static OutputStream buffered(OutputStream out) {
+        var inTwoParts = new FilterOutputStream(out) {
+            private boolean hasSent;
+
+            @Override
+            public void write(byte[] bytes, int first, int length) throws IOException {
+                int head = hasSent ? 0 : Math.min(1, length);
+                if (head > 0) {
+                    out.write(bytes, first, head);
+                    out.flush();
+                    hasSent = true;
+                }
+                out.write(bytes, first + head, length - head);
+            }
+        };
+        return new BufferedOutputStream(inTwoParts, 32 << 10);
+    }
 
     /// Sends bytes to a client that may have gone. It refuses the first part, and then the second one fails.
     static void send(OutputStream out, byte[] bytes) throws IOException {

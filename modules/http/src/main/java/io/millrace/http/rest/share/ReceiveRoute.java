@@ -4,11 +4,13 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.share.LeasedMessages;
 import io.millrace.client.share.ReceiveOptions;
 import io.millrace.client.share.ShareClient;
 import io.millrace.http.rest.message.MessageDecoding;
 import io.millrace.http.rest.message.RecordDecoder;
+import io.millrace.http.rest.message.SkippedMessages;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
@@ -51,12 +53,14 @@ public final class ReceiveRoute implements Route {
         var group = ShareRequest.group(request);
         var bytes = ShareRequest.body(request, MAX_BODY_BYTES);
         var body = RequestJson.parse(bytes.length == 0 ? NO_FIELDS : bytes, EXAMPLE, json -> read(group, json));
+        ReadBudget.current().skipTooLarge();
         var messages = receive(request, body.options());
         if (!messages.hasNext()) {
             messages.close();
-            return RestResponse.json(
-                    200,
-                    out -> out.startObject().startArray("messages").endArray().endObject());
+            return RestResponse.json(200, out -> {
+                SkippedMessages.writeTo(out.startObject().startArray("messages").endArray());
+                out.endObject();
+            });
         }
         return new ReceivedMessages(
                         group, messages, body.isDecoded() || MessageDecoding.isChosenBy(request) ? decoding : null)

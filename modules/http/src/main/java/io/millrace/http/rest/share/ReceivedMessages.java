@@ -1,9 +1,11 @@
 package io.millrace.http.rest.share;
 
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.share.LeasedMessages;
 import io.millrace.http.rest.message.MessageDecoding;
 import io.millrace.http.rest.message.MessageWriter;
 import io.millrace.http.rest.message.RecordDecoder.TopicMessage;
+import io.millrace.http.rest.message.SkippedMessages;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.StreamedBody;
 import io.millrace.json.JsonOutput;
@@ -31,10 +33,10 @@ final class ReceivedMessages implements StreamedBody {
     }
 
     /// Prepares the first page before the status is sent, so that its failure can still be reported.
-    RestResponse respond() throws InterruptedException {
+    RestResponse respond() throws IOException, InterruptedException {
         try {
             addPage();
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (IOException | InterruptedException | RuntimeException e) {
             close();
             throw e;
         }
@@ -44,27 +46,25 @@ final class ReceivedMessages implements StreamedBody {
     @Override
     public void writeTo(OutputStream out) throws IOException {
         try {
-            while (messages.hasNext()) {
-                out.write(json.takeBytes());
-                addPage();
-            }
+            for (writePage(out); messages.hasNext(); writePage(out)) addPage();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
         }
         // a client that has gone refuses the first part, and then the second part fails
-        out.write(json.takeBytes());
         out.flush();
-        out.write(json.endArray()
-                .field("lock_ms", messages.lockMs())
-                .endObject()
-                .newLine()
-                .toBytes());
+        SkippedMessages.writeTo(json.endArray());
+        out.write(json.field("lock_ms", messages.lockMs()).endObject().newLine().toBytes());
         out.close();
         messages.onDelivered();
     }
 
-    private void addPage() throws InterruptedException {
+    private void writePage(OutputStream out) throws IOException {
+        out.write(json.takeBytes());
+        ReadBudget.current().release();
+    }
+
+    private void addPage() throws IOException, InterruptedException {
         var page = messages.nextPage();
         var decoded = decoder == null
                 ? null

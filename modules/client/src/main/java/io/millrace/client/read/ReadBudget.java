@@ -1,0 +1,131 @@
+package io.millrace.client.read;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.Failure.MessageTooLarge;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The heap that one HTTP request has reserved for the page of messages that it is turning into its response. A small
+/// batch can decompress to more than the heap, so [BatchMessages] reserves memory before it reads a record.
+///
+/// A request binds its budget to [#OF_REQUEST], since it reads through many layers that need not know of it. The
+/// command line has no budget. Belongs to the thread of its request.
+public final class ReadBudget {
+
+    public static final ScopedValue<ReadBudget> OF_REQUEST = ScopedValue.newInstance();
+
+    /// A page up to this size needs no reservation, so large messages do not hold up the readers of small messages.
+    static final long UNRESERVED_BYTES = 2 << 20;
+
+    /// For how long the first message of a page waits for memory; then its request is refused.
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// Further messages that are skipped are not listed.
+    private static final int MAX_LISTED = 100;
+
+    /// The memory that all requests of a node share. Any thread may use it.
+    public static final class Pool {
+
+        private final Semaphore freeKib;
+        private final long maxBytes;
+
+        public Pool(long maxBytes) {
+            int kib = (int) Math.min(Integer.MAX_VALUE, maxBytes >> 10);
+            this.freeKib = new Semaphore(kib, true);
+            this.maxBytes = (long) kib << 10;
+        }
+
+        public ReadBudget newBudget() {
+            return new ReadBudget(this);
+        }
+    }
+
+    /// Null without a limit.
+    private final @Nullable Pool pool;
+
+    private final Set<MessageTooLarge> skipped = new LinkedHashSet<>();
+    private boolean skipsTooLarge;
+    private long usedBytes;
+    private int reservedKib;
+
+    private ReadBudget(@Nullable Pool pool) {
+        this.pool = pool;
+    }
+
+    /// The budget of the request on this thread; without a request, a budget without a limit.
+    public static ReadBudget current() {
+        return OF_REQUEST.isBound() ? OF_REQUEST.get() : unlimited();
+    }
+
+    public static ReadBudget unlimited() {
+        return new ReadBudget(null);
+    }
+
+    /// Whether a page can ever take so much.
+    boolean allows(long bytes) {
+        return pool == null || bytes <= pool.maxBytes + UNRESERVED_BYTES;
+    }
+
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    /// Makes the reservation for the page `bytes` in all, unless other requests have that memory.
+    boolean tryResize(long bytes) throws InterruptedException {
+        return resize(bytes, Duration.ZERO);
+    }
+
+    /// The same, but waits for the memory. A request that waits has none, so requests cannot block each other.
+    ///
+    /// @param bytes more than the pool has count as all of it
+    /// @throws ClientException if other requests keep the memory
+    public void awaitResize(long bytes) throws ClientException, InterruptedException {
+        if (tryResize(bytes)) return;
+        release();
+        if (!resize(bytes, TIMEOUT)) throw new ClientException(new Failure.NoMemory());
+    }
+
+    private boolean resize(long bytes, Duration timeout) throws InterruptedException {
+        if (pool != null) {
+            int kib = (int) Math.ceilDiv(Math.clamp(bytes - UNRESERVED_BYTES, 0, pool.maxBytes), 1024);
+            if (kib > reservedKib
+                    && !pool.freeKib.tryAcquire(kib - reservedKib, timeout.toNanos(), TimeUnit.NANOSECONDS))
+                return false;
+            if (kib < reservedKib) pool.freeKib.release(reservedKib - kib);
+            reservedKib = kib;
+        }
+        usedBytes = bytes;
+        return true;
+    }
+
+    /// Lets the readers of this request go on after messages that are too large, instead of refusing the request.
+    public void skipTooLarge() {
+        skipsTooLarge = true;
+    }
+
+    /// Whether a reader may go on after this message.
+    public boolean skips(MessageTooLarge message) {
+        if (skipsTooLarge && skipped.size() < MAX_LISTED) skipped.add(message);
+        return skipsTooLarge;
+    }
+
+    /// The messages that were skipped since the last call.
+    public List<MessageTooLarge> takeSkipped() {
+        var taken = List.copyOf(skipped);
+        skipped.clear();
+        return taken;
+    }
+
+    /// Frees the memory of the page. The next page may follow.
+    public void release() {
+        if (pool != null && reservedKib > 0) pool.freeKib.release(reservedKib);
+        reservedKib = 0;
+        usedBytes = 0;
+    }
+}
