@@ -93,6 +93,7 @@
 ///   (docs/decisions/0037).
 /// - Recent batches are found without reading an index. For a reader further behind, the next lookup starts before
 ///   it is needed.
+/// - A closed segment keeps no index entries in memory, and a search by time skips it by its largest timestamp.
 /// - Segment files are opened on demand, and the least recently used files are closed within a limit
 ///   (`OpenFileLimit`).
 @NullMarked

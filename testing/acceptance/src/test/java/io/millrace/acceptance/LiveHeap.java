@@ -29,6 +29,10 @@ record LiveHeap(Map<String, Long> bytesByClass) {
         return new LiveHeap(growth);
     }
 
+    boolean hasOpenLogs() {
+        return bytesByClass.containsKey("io.millrace.log.Log");
+    }
+
     long bytes() {
         return bytesByClass.values().stream().mapToLong(Long::longValue).sum();
     }

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.model.PartitionMemory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.Test;
 class PartitionMemoryScenario {
 
     private static final int PARTITIONS = 200;
+
+    private static final int DORMANT_PARTITIONS = 1_500;
 
     /// Enough to fill the buffers of a partition. Each batch gets an entry in the indexes, as if it had 4 KB.
     private static final int RECORDS = 300;
@@ -45,12 +50,37 @@ class PartitionMemoryScenario {
             use(cluster, "busy", PARTITIONS);
 
             long assumed = PartitionMemory.ACTIVE_REPLICA_BYTES + PartitionMemory.METADATA_BYTES + PRODUCER_BYTES;
-            // what the last reads and writes have used is freed within seconds
-            Await.until("a replica takes at most " + assumed + " bytes", Duration.ofMinutes(1), () -> {
-                var each = LiveHeap.of(node).growthPer(PARTITIONS, before);
-                System.out.println("a replica takes " + each);
-                return each.bytes() <= assumed;
-            });
+            awaitAtMost(assumed, node, before, PARTITIONS);
+        }
+    }
+
+    @Test
+    void aReplicaThatHasGoneDormantTakesNoMoreThanIsAssumed() throws Exception {
+        try (var node = BrokerProcess.start(Map.of("partition.idle.ms", "1000"))) {
+            writeOnce(node, 100);
+            Await.until("all replicas are dormant", () -> !LiveHeap.of(node).hasOpenLogs());
+            var before = LiveHeap.of(node);
+            writeOnce(node, DORMANT_PARTITIONS);
+            awaitAtMost(PartitionMemory.dormantBytes(1, 1), node, before, DORMANT_PARTITIONS);
+        }
+    }
+
+    /// What the last reads and writes have used is freed within seconds.
+    private static void awaitAtMost(long assumedBytes, BrokerProcess node, LiveHeap before, int replicas) {
+        Await.until("a replica takes at most " + assumedBytes + " bytes", Duration.ofMinutes(2), () -> {
+            var each = LiveHeap.of(node).growthPer(replicas, before);
+            System.out.println("a replica takes " + each);
+            return each.bytes() <= assumedBytes;
+        });
+    }
+
+    private static void writeOnce(BrokerProcess node, int partitions) throws Exception {
+        var topic = TestTopics.create(node, "quiet", partitions);
+        try (var producer = node.producer(Map.of())) {
+            var sent = new ArrayList<Future<RecordMetadata>>();
+            for (int partition = 0; partition < partitions; partition++)
+                sent.add(producer.send(new ProducerRecord<>(topic, partition, null, VALUE)));
+            for (var record : sent) assertEquals(0, record.get().offset());
         }
     }
 

@@ -35,7 +35,7 @@ class AcquiredBatchesTest {
     }
 
     /// The offsets with their delivery counts, and then the gaps.
-    private static String read(MemoryRecords records, AcquiredRecords... runs) {
+    private static String read(MemoryRecords records, AcquiredRecords... runs) throws Exception {
         var data = new PartitionData().setRecords(records).setAcquiredRecords(List.of(runs));
         var text = new StringJoiner(" ");
         try (var batches = new AcquiredBatches("jobs", PARTITION, new Uuid(2, 2), data)) {
@@ -49,19 +49,19 @@ class AcquiredBatchesTest {
     }
 
     @Test
-    void recordsThatOthersHaveAcquiredAreLeftOut() {
+    void recordsThatOthersHaveAcquiredAreLeftOut() throws Exception {
         var records = batches(new long[] {0, 1, 2}, new long[] {3}, new long[] {4, 5, 6});
         assertEquals("1x3 4x1 5x1", read(records, run(1, 1, 3), run(4, 5, 1)));
     }
 
     @Test
-    void acquiredOffsetsWithoutARecordAreGaps() {
+    void acquiredOffsetsWithoutARecordAreGaps() throws Exception {
         var records = batches(new long[] {1, 4}, new long[] {6});
         assertEquals("1x1 6x2 gap0 gap2 gap5 gap7", read(records, run(0, 2, 1), run(5, 7, 2)));
     }
 
     @Test
-    void aDamagedBatchIsNoGapAndSparesTheNextBatch() {
+    void aDamagedBatchIsNoGapAndSparesTheNextBatch() throws Exception {
         var records = batches(new long[] {0, 1}, new long[] {2});
         int last = records.firstBatchSize() - 1;
         var bytes = records.buffer();

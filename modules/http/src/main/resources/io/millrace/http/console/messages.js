@@ -84,7 +84,6 @@ export async function showMessages(content, topic, {query, signal}) {
   let next = '';
   let scanned = 0;
   let missing = [];
-  let tooLarge = new Set();
   signal.addEventListener('abort', () => running.abort());
 
   const restart = () => {
@@ -92,7 +91,6 @@ export async function showMessages(content, topic, {query, signal}) {
     next = '';
     scanned = 0;
     missing = [];
-    tooLarge = new Set();
     shown.length = 0;
     list.replaceChildren();
     return search();
@@ -112,7 +110,6 @@ export async function showMessages(content, topic, {query, signal}) {
         next = offsets(found);
         scanned += found.scanned;
         missing = stillMissing(missing, found);
-        tooLarge = addTooLarge(tooLarge, found);
         isComplete = found.complete;
         const messages = decoded(found);
         shown.push(...messages);
@@ -121,7 +118,7 @@ export async function showMessages(content, topic, {query, signal}) {
           ? scanned === 0 ? (query.get('from_offset') ? 'No messages from this offset on.' : 'No messages here yet.')
             : `None of ${plural(scanned, 'message')} matches.`
           : hasFilter ? `${count(shown.length)} found in ${plural(scanned, 'message')}` : plural(shown.length, 'message'),
-          missingText(missing), tooLargeText(tooLarge));
+          missingText(missing));
       }
     } catch (error) {
       if (error.name !== 'AbortError') replace(status, h('span', {class: 'error'}, problemText(error)));
@@ -147,21 +144,19 @@ export async function showMessages(content, topic, {query, signal}) {
     let received = 0;
     let skipped = false;
     missing = [];
-    tooLarge = new Set();
     if (query.get('order') === 'oldest' || query.get('from_offset')) {
       shown.length = 0;
       list.replaceChildren();
     }
     while (!own.signal.aborted) {
       replace(status, `Waiting for new messages. ${count(received)} came since you turned this on.`
-        + (skipped ? ' They come faster than this page shows them, so some are left out.' : ''), missingText(missing), tooLargeText(tooLarge));
+        + (skipped ? ' They come faster than this page shows them, so some are left out.' : ''), missingText(missing));
       try {
         const found = await get(path`topics/${topic}/search`,
           {...filter(), until: '', since: '', offset: position, max: 200, timeout: 20000}, own.signal);
         skipped ||= found.scanned >= 200;
         position = found.scanned >= 200 ? '' : offsets(found);
         missing = stillMissing(missing, found);
-        tooLarge = addTooLarge(tooLarge, found);
         received += found.messages.length;
         const messages = decoded(found).reverse();
         shown.unshift(...messages);
@@ -198,24 +193,15 @@ function offsets(found) {
   return Object.entries(found.next_offsets).map(([partition, offset]) => `${partition}:${offset}`).join(',');
 }
 
-/// The partitions that a search had to leave out up to now. Those that it continues with may have been searched since.
+/// The partitions and large messages that a search has left out. Partitions that it continues with may have been searched since.
 function stillMissing(before, found) {
-  return [...new Set([...before.filter(partition => !(partition in found.next_offsets)), ...found.missing_partitions])];
-}
-
-/// The messages that the node has left out up to now, because they need more memory than it has for HTTP.
-function addTooLarge(before, found) {
-  return new Set([...before, ...(found.too_large ?? []).map(message => `${message.partition}:${message.offset}`)]);
-}
-
-function tooLargeText(messages) {
-  return messages.size > 0 && h('span', {class: 'error'},
-    ` These messages are too large to show; millrace consume reads them: ${[...messages].join(', ')}`);
+  const large = (found.too_large ?? []).map(each => `${each.partition}:${each.offset} (too large; use millrace consume)`);
+  return [...new Set([...before.filter(partition => !(partition in found.next_offsets)), ...found.missing_partitions, ...large])];
 }
 
 function missingText(partitions) {
-  return partitions.length > 0 && h('span', {class: 'error'},
-    ` Messages of these partitions are missing, because they have no leader, or the object store is slow: ${partitions.join(', ')}`);
+  return partitions.length > 0 && h('span', {class: 'error'}, ` Messages of these partitions are missing${
+    partitions.some(Number.isInteger) ? ', because they have no leader, or the object store is slow' : ''}: ${partitions.join(', ')}`);
 }
 
 /// The time of an input field, which is in the time zone of the browser.
