@@ -193,9 +193,9 @@ function offsets(found) {
   return Object.entries(found.next_offsets).map(([partition, offset]) => `${partition}:${offset}`).join(',');
 }
 
-/// The partitions and large messages that a search has left out. Partitions that it continues with may have been searched since.
+/// The partitions and large messages that a search has left out. It may have searched a partition since.
 function stillMissing(before, found) {
-  const large = (found.too_large ?? []).map(each => `${each.partition}:${each.offset} (too large; use millrace consume)`);
+  const large = (found.too_large ?? []).map(each => `${each.partition}:${each.offset} (too large)`);
   return [...new Set([...before.filter(partition => !(partition in found.next_offsets)), ...found.missing_partitions, ...large])];
 }
 
