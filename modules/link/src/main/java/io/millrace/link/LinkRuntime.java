@@ -83,7 +83,9 @@ public final class LinkRuntime {
     public void onMetadataUpdate(Shard shard, ClusterImage before) {
         var links = shard.image().links();
         if (parts == null && links.all().isEmpty() && links.mirrors().isEmpty()) return;
-        parts().mirrors().of(shard).onMetadataUpdate();
+        // the update reads every mirror, and users, ACLs and uploads do not concern it
+        if (!links.equals(before.links()) || !shard.image().deltaSince(before).isEmpty())
+            parts().mirrors().of(shard).onMetadataUpdate();
         if (shard != first) return;
         parts().duties().onMetadataUpdate();
         for (var link : before.links().all()) if (links.find(link.name()).isEmpty()) removeTraffic(link);

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -45,10 +46,6 @@ final class DiskQuotaMonitor {
     private final ImageWorker worker;
     private final DiskQuotaMetrics metrics;
 
-    /// The quotas of the newest image, and the disk quotas among them.
-    private Map<QuotaEntity, Map<String, Double>> quotas = Map.of();
-
-    private SortedMap<String, Long> limits = Collections.emptySortedMap();
     private DiskUse use = DiskUse.UNKNOWN;
     private boolean isMeasuring;
     private boolean isStopped;
@@ -70,12 +67,15 @@ final class DiskQuotaMonitor {
     }
 
     /// Begins to measure when there are disk quotas.
-    @SuppressWarnings("ReferenceEquality") // images share the map until quotas change
     void onImage(ClusterImage image) {
-        if (isStopped || image.accessControl().quotas() == quotas) return;
-        quotas = image.accessControl().quotas();
-        limits = DiskQuota.limits(quotas);
-        if (!isMeasuring) measure();
+        if (!isStopped && !isMeasuring && hasDiskQuotas(image)) measure();
+    }
+
+    private static boolean hasDiskQuotas(ClusterImage image) {
+        return image.accessControl()
+                .quotasOfType(QuotaEntity.TOPIC_PREFIX)
+                .findAny()
+                .isPresent();
     }
 
     void stop() {
@@ -84,7 +84,7 @@ final class DiskQuotaMonitor {
     }
 
     private void measure() {
-        isMeasuring = !isStopped && !limits.isEmpty();
+        isMeasuring = !isStopped && hasDiskQuotas(metadataCache.newest());
         if (isMeasuring) {
             loadQuery.apply(metadataCache.newest()).thenAccept(this::onMeasured);
         } else {
@@ -96,28 +96,30 @@ final class DiskQuotaMonitor {
     private void onMeasured(Map<Integer, NodeLoad> loads) {
         if (isStopped) return;
         var image = metadataCache.newest();
-        var measuredLimits = limits;
-        var prefixes = new TopicPrefixes(limits.keySet());
+        var limits = DiskQuota.limits(image.accessControl());
+        var prefixes = TopicPrefixes.copyOf(limits.keySet());
         var previous = use;
         quorumLoop.schedule(image.partitionCounts().scaleInterval(INTERVAL_NS), this::measure);
         worker.compute(
                         image,
                         () -> new Measurement(
-                                previous.after(image, prefixes, loads), isComplete(image, prefixes, loads)))
+                                limits, previous.after(image, prefixes, loads), isComplete(image, prefixes, loads)))
                 .thenAccept(measurement -> {
-                    if (!isStopped && limits.equals(measuredLimits)) onComputed(measurement);
+                    var current = DiskQuota.limits(metadataCache.newest().accessControl());
+                    if (!isStopped && limits.equals(current)) onComputed(measurement);
                 });
     }
 
-    private record Measurement(DiskUse use, boolean isComplete) {}
+    private record Measurement(SortedMap<String, Long> limits, DiskUse use, boolean isComplete) {}
 
     private void onComputed(Measurement measurement) {
+        var limits = measurement.limits();
         use = measurement.use();
         metrics.show(limits, use.byPrefix());
         var before = metadataCache.newest().accessControl().exceededDiskQuotas().all();
-        var exceeded = findExceeded(before, measurement.isComplete());
+        var exceeded = findExceeded(limits, before, measurement.isComplete());
         if (exceeded.equals(before)) return;
-        logChanges(before, exceeded);
+        logChanges(limits, before, exceeded);
         controller.tryDecide(new SetExceededDiskQuotas(List.copyOf(exceeded)), DiskQuotaMonitor::onDecided);
     }
 
@@ -141,7 +143,7 @@ final class DiskQuotaMonitor {
         return true;
     }
 
-    private SortedSet<String> findExceeded(SortedSet<String> before, boolean isComplete) {
+    private SortedSet<String> findExceeded(SortedMap<String, Long> limits, Set<String> before, boolean isComplete) {
         var exceeded = new TreeSet<String>();
         limits.forEach((prefix, limit) -> {
             boolean isExceeded = use.byPrefix().getOrDefault(prefix, 0L) >= limit;
@@ -150,7 +152,7 @@ final class DiskQuotaMonitor {
         return exceeded;
     }
 
-    private void logChanges(SortedSet<String> before, SortedSet<String> now) {
+    private void logChanges(SortedMap<String, Long> limits, Set<String> before, SortedSet<String> now) {
         limits.forEach((prefix, limit) -> {
             if (before.contains(prefix) == now.contains(prefix)) return;
             LOG.info(

@@ -20,6 +20,7 @@ final class ImageWorker {
 
     private static final int MAX_SMALL_PARTITIONS = 2_000;
     private static final int MAX_SMALL_NODES = 20;
+    private static final int MAX_SMALL_OBJECTS = 50_000;
     private static final int MAX_SMALL_BYTES = 100_000;
 
     /// What a task has returned or thrown.
@@ -42,7 +43,8 @@ final class ImageWorker {
 
     static boolean isLarge(ClusterImage image) {
         return image.partitionCounts().all() > MAX_SMALL_PARTITIONS
-                || image.nodes().size() > MAX_SMALL_NODES;
+                || image.nodes().size() > MAX_SMALL_NODES
+                || image.objectCount() > MAX_SMALL_OBJECTS;
     }
 
     static boolean isLarge(ByteBuffer message) {

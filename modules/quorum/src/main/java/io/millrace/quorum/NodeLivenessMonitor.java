@@ -54,6 +54,7 @@ final class NodeLivenessMonitor {
     private static final long MAX_LISTENED_NS = 2 * TICK_NS;
 
     /// After this many entries, the controller appends a hash of the image, which all nodes compare with theirs.
+    /// A hash reads every object, so an image with more objects than this waits for one entry for each object.
     private static final long ENTRIES_PER_HASH = 1_000;
 
     /// How often partitions return to their preferred leaders. A node that was away leads again soon after it has
@@ -164,7 +165,7 @@ final class NodeLivenessMonitor {
         var image = metadataCache.newest();
         long nowNs = clock.monotonicNs();
         checkSessions(image, nowNs);
-        if (image.index() - lastHashIndex >= ENTRIES_PER_HASH) {
+        if (image.index() - lastHashIndex >= Math.max(ENTRIES_PER_HASH, image.objectCount())) {
             lastHashIndex = image.index();
             decide(new HashImage());
         }

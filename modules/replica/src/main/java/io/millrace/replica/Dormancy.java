@@ -215,11 +215,9 @@ final class Dormancy {
             replication.notices().onNodesChanged();
             for (var slot : partitions.slots()) if (slot.dormant() != null) replication.completeIsr(slot.dormant());
         }
-        image.links().mirrors().forEach((topic, mirror) -> {
-            if (!mirror.equals(before.links().mirror(topic)))
-                partitions.ofTopic(topic).forEach(this::review);
-        });
-        if (!image.remoteLogs().followed().equals(before.remoteLogs().followed())) reviewAll();
+        for (var topic : image.links().mirrors().changedKeys(before.links().mirrors()))
+            if (image.links().mirror(topic) != null) partitions.ofTopic(topic).forEach(this::review);
+        if (!image.remoteLogs().followedChangedSince(before.remoteLogs()).isEmpty()) reviewAll();
     }
 
     private void reviewAll() {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.DelegationToken;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Clock;
@@ -23,6 +24,7 @@ import io.millrace.wire.RequestTooLargeException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -83,18 +85,17 @@ final class SaslTarget implements FuzzTarget {
 
     /// The user `ann`, whose password takes one iteration to check, and her delegation token.
     private static AccessControlImage users() throws GeneralSecurityException {
-        var credentials = new HashMap<ScramUser, ScramCredential>();
+        var records = new ArrayList<MetadataRecord>();
         for (var mechanism : ScramMechanism.values()) {
             var stored = new ScramFormatter(mechanism).generateCredential("secret", 1);
-            credentials.put(
+            records.add(new MetadataRecord.ScramSet(
                     new ScramUser("ann", mechanism.mechanismName()),
-                    ScramCredential.of(stored.salt(), stored.storedKey(), stored.serverKey(), 1));
+                    ScramCredential.of(stored.salt(), stored.storedKey(), stored.serverKey(), 1)));
         }
         var times = new DelegationToken.Times(0, Long.MAX_VALUE, Long.MAX_VALUE);
         var token = new DelegationToken(TOKEN_ID, "User:ann", "User:ann", List.of(), times);
-        var none = ClusterImage.EMPTY.accessControl();
-        return new AccessControlImage(
-                Map.of(), credentials, none.acls(), none.exceededDiskQuotas(), Map.of(TOKEN_ID, token), Map.of());
+        records.add(new MetadataRecord.DelegationTokenSet(token));
+        return ClusterImage.EMPTY.after(records, 1).accessControl();
     }
 
     @Override

@@ -297,7 +297,10 @@ public final class DelegationTokenHandlers {
                 : request.owners().stream()
                         .map(owner -> new KafkaPrincipal(owner.principalType(), owner.principalName()).toString())
                         .collect(Collectors.toSet());
-        return Promise.completed(response.setTokens(context.image().accessControl().delegationTokens().values().stream()
+        return Promise.completed(response.setTokens(context.image()
+                .accessControl()
+                .tokens()
+                .oldestFirst()
                 .filter(token -> owners == null || token.principals().stream().anyMatch(owners::contains))
                 .filter(token -> maySee(context, token) || context.access().allowsInCluster(Operation.ALTER))
                 .map(token -> describe(context, token))

@@ -11,6 +11,7 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
+import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.request.EffectiveConfig;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +43,13 @@ public final class LastAdministratorCheck {
 
     /// Whether only users with these passwords are administrators.
     boolean isAmong(ClusterImage image, Set<ScramUser> passwords) {
-        var all = image.accessControl().scramCredentials().keySet();
-        var others = new HashSet<>(all);
-        others.removeAll(passwords);
         var acls = image.accessControl().acls();
-        return hasAdministrator(image, acls, names(image, all)) && !hasAdministrator(image, acls, names(image, others));
+        return hasAdministrator(image, acls, Set.of()) && !hasAdministrator(image, acls, passwords);
     }
 
     /// Whether this user is the only administrator.
     boolean isUser(ClusterImage image, String user) {
-        var passwords = new HashSet<>(image.accessControl().scramCredentials().keySet());
-        passwords.removeIf(password -> !password.name().equals(user));
-        return isAmong(image, passwords);
+        return isAmong(image, new HashSet<>(image.accessControl().passwordsOfUser(user)));
     }
 
     /// Whether there are administrators only because of ACLs that one of the filters selects.
@@ -78,21 +75,17 @@ public final class LastAdministratorCheck {
     }
 
     private boolean isLockedOutBy(ClusterImage image, List<Acl> clusterAcls) {
-        var users = names(image, image.accessControl().scramCredentials().keySet());
-        return hasAdministrator(image, image.accessControl().acls(), users)
-                && !hasAdministrator(image, AclSet.of(clusterAcls), users);
+        return hasAdministrator(image, image.accessControl().acls(), Set.of())
+                && !hasAdministrator(image, AclSet.of(clusterAcls), Set.of());
     }
 
-    /// The principals that can log in with one of these passwords. PLAIN accepts those of all mechanisms.
-    private Set<String> names(ClusterImage image, Set<ScramUser> passwords) {
+    /// Whether a client can log in with a password. PLAIN accepts the passwords of all mechanisms.
+    private Predicate<ScramUser> usablePasswords(ClusterImage image) {
         var enabled = new HashSet<String>();
         for (var listener : loginListeners(image))
             enabled.addAll(TlsSettings.get(configs.serverValues(image), listener, SaslSettings.MECHANISMS));
         boolean acceptsAll = enabled.isEmpty() || enabled.contains(SaslSettings.PLAIN);
-        var names = new HashSet<String>();
-        for (var password : passwords)
-            if (acceptsAll || enabled.contains(password.mechanism())) names.add(password.principal());
-        return names;
+        return password -> acceptsAll || enabled.contains(password.mechanism());
     }
 
     /// The names of the listeners on which clients log in.
@@ -105,11 +98,26 @@ public final class LastAdministratorCheck {
         return listeners;
     }
 
-    /// @param users the principals that have a password in the metadata
-    private boolean hasAdministrator(ClusterImage image, AclSet acls, Set<String> users) {
-        var former = names(image, image.accessControl().scramCredentials().keySet());
-        var others = otherPrincipals(image, acls).filter(principal -> !former.contains(principal));
-        return Stream.concat(users.stream(), others).anyMatch(principal -> isAdministrator(acls, principal));
+    /// @param deleted the passwords that do not count
+    private boolean hasAdministrator(ClusterImage image, AclSet acls, Set<ScramUser> deleted) {
+        var access = image.accessControl();
+        var isUsable = usablePasswords(image);
+        var isKept = isUsable.and(password -> !deleted.contains(password));
+        var named = new LinkedHashSet<>(rules == null ? Set.<String>of() : rules.superUsers());
+        for (var acl : acls.ofType(ResourceType.CLUSTER))
+            if (acl.operation() == Operation.ALTER || acl.operation() == Operation.ALL) named.add(acl.principal());
+        var namedUsers =
+                named.stream().filter(user -> access.passwordsOf(user).stream().anyMatch(isKept));
+        // all users that are not named have the same right, so one of them stands for all
+        var unnamedUser = access.scramCredentials().keySet().stream()
+                .filter(isKept)
+                .map(ScramUser::principal)
+                .filter(user -> !named.contains(user))
+                .limit(1);
+        var others = otherPrincipals(image, acls)
+                .filter(principal -> access.passwordsOf(principal).stream().noneMatch(isUsable));
+        return Stream.concat(Stream.concat(namedUsers, unnamedUser), others)
+                .anyMatch(principal -> isAdministrator(acls, principal));
     }
 
     private boolean isAdministrator(AclSet acls, String principal) {

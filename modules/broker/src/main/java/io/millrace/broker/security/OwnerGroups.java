@@ -27,8 +27,8 @@ public final class OwnerGroups {
                 || !image.level().includes(ClusterLevel.STORED_LOGINS)) return;
         var owner = state.principal().toString();
         var groups = List.copyOf(state.userGroups());
-        if (image.accessControl().delegationTokens().values().stream()
-                .noneMatch(token -> token.lacksGroups(owner, groups))) return;
+        if (image.accessControl().tokens().ownedBy(owner).stream().noneMatch(token -> token.lacksGroups(owner, groups)))
+            return;
         quorum.submitWithRetries(new LoginCommand.AddOwnerGroups(owner, groups), connection.loop())
                 .thenAccept(response -> {
                     // one command changes a limited number of tokens

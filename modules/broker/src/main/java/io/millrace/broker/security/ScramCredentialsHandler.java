@@ -8,6 +8,7 @@ import io.millrace.request.RequestContext;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -23,12 +24,20 @@ public final class ScramCredentialsHandler
     @Override
     public Promise<DescribeUserScramCredentialsResponseData> handle(
             RequestContext context, DescribeUserScramCredentialsRequestData request) {
-        var credentials = credentialsByUser(context.image().accessControl().scramCredentials());
+        var access = context.image().accessControl();
         var response = new DescribeUserScramCredentialsResponseData().setErrorMessage("");
         if (request.users() == null || request.users().isEmpty()) {
-            credentials.forEach((user, infos) -> response.results().add(result(user, infos)));
+            credentialsByUser(access.scramCredentials())
+                    .forEach((user, infos) -> response.results().add(result(user, infos)));
             return Promise.completed(response);
         }
+        var requested = new TreeMap<ScramUser, ScramCredential>();
+        for (var user : request.users())
+            for (var password : access.passwordsOfUser(user.name()))
+                requested.put(
+                        password,
+                        Objects.requireNonNull(access.scramCredentials().get(password)));
+        var credentials = credentialsByUser(requested);
         var codes = new TreeMap<String, Errors>();
         for (var user : request.users()) {
             var code = credentials.containsKey(user.name()) ? Errors.NONE : Errors.RESOURCE_NOT_FOUND;

@@ -12,6 +12,7 @@ import io.millrace.metadata.image.MetadataRecord.AclRemoved;
 import io.millrace.model.access.Acl;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -26,11 +27,13 @@ final class AclRules {
     /// Adds all ACLs of the command, or none.
     static ControllerResult create(ClusterImage image, CreateAcls command) {
         if (!image.level().includes(ClusterLevel.USERS)) return refusedByLevel();
-        var existing = new HashSet<>(image.accessControl().acls().byId().values());
+        var existing = image.accessControl().acls();
+        var requested = new HashSet<Acl>();
         var records = new ArrayList<MetadataRecord>();
         for (var created : command.acls())
-            if (existing.add(created.acl())) records.add(new AclAdded(created.id(), created.acl()));
-        if (existing.size() > MAX_ACLS && !records.isEmpty())
+            if (requested.add(created.acl()) && existing.idsOf(created.acl()).isEmpty())
+                records.add(new AclAdded(created.id(), created.acl()));
+        if (existing.byId().size() + records.size() > MAX_ACLS && !records.isEmpty())
             return ControllerResult.refused(
                     Errors.POLICY_VIOLATION,
                     "The cluster would have more than %d ACLs: use prefixes of names to need fewer."
@@ -42,7 +45,7 @@ final class AclRules {
         if (!image.level().includes(ClusterLevel.USERS)) return refusedByLevel();
         var acls = image.accessControl().acls();
         var byFilter = new ArrayList<List<Acl>>();
-        var deleted = new HashSet<Acl>();
+        var deleted = new LinkedHashSet<Acl>();
         int selected = 0;
         for (var filter : command.filters()) {
             var found = acls.selectedBy(filter);
@@ -55,9 +58,7 @@ final class AclRules {
                         "The filters select more than %d ACLs together: send fewer filters.".formatted(MAX_ACLS));
         }
         var records = new ArrayList<MetadataRecord>();
-        acls.byId().forEach((id, acl) -> {
-            if (deleted.contains(acl)) records.add(new AclRemoved(id));
-        });
+        for (var acl : deleted) for (var id : acls.idsOf(acl)) records.add(new AclRemoved(id));
         return new ControllerResult(records, new AclsDeleted(byFilter));
     }
 

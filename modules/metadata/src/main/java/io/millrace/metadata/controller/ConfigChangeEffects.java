@@ -3,10 +3,15 @@ package io.millrace.metadata.controller;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
+import io.millrace.metadata.image.Topic;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// Adds the partition changes that follow from a config change to its records.
@@ -25,9 +30,26 @@ final class ConfigChangeEffects {
         var records = new ArrayList<>(result.records());
         records.addAll(AdoptedTopics.release(image, result.records()));
         if (records.stream().noneMatch(ConfigChangeEffects::affectsPartitions)) return result;
-        var isrRules = new LeaderAndIsrRules(image.after(records, image.index()));
-        records.addAll(isrRules.applyToAll(isrRules::withCurrentNodes));
+        var changed = image.after(records, image.index());
+        var isrRules = new LeaderAndIsrRules(changed);
+        records.addAll(isrRules.applyTo(affectedTopics(changed, records), isrRules::withCurrentNodes));
         return new ControllerResult(records, result.response());
+    }
+
+    /// The settings of a topic affect only that topic.
+    private static Collection<Topic> affectedTopics(ClusterImage image, List<MetadataRecord> records) {
+        var names = new LinkedHashSet<String>();
+        for (var record : records) {
+            if (!affectsPartitions(record)) continue;
+            var resource = switch (record) {
+                case ConfigSet set -> set.resource();
+                case ConfigUnset unset -> unset.resource();
+                default -> ConfigResource.ALL_BROKERS;
+            };
+            if (resource.kind() != ConfigResource.Kind.TOPIC) return image.topics();
+            names.add(resource.name());
+        }
+        return names.stream().flatMap(name -> image.topic(name).stream()).toList();
     }
 
     private static boolean affectsPartitions(MetadataRecord record) {

@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.DelegationTokenRemoved;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Decides changes of delegation tokens, with the error codes of Kafka. Whether the client may create a token for
@@ -47,10 +48,7 @@ final class DelegationTokenRules {
         if (tokens.size() >= MAX_TOKENS)
             return refused(
                     Errors.POLICY_VIOLATION, "The cluster already has %d delegation tokens.".formatted(MAX_TOKENS));
-        long created = tokens.values().stream()
-                .filter(token -> token.requester().equals(command.client()))
-                .count();
-        if (created >= MAX_TOKENS_OF_REQUESTER)
+        if (image.accessControl().tokens().countRequestedBy(command.client()) >= MAX_TOKENS_OF_REQUESTER)
             return refused(
                     Errors.POLICY_VIOLATION,
                     "%s already has %d delegation tokens.".formatted(command.client(), MAX_TOKENS_OF_REQUESTER));
@@ -97,8 +95,10 @@ final class DelegationTokenRules {
     ///
     /// @param principals of the deleted users
     static List<MetadataRecord> revoke(ClusterImage image, Set<String> principals) {
-        return image.accessControl().delegationTokens().values().stream()
-                .filter(token -> principals.contains(token.owner()) || principals.contains(token.requester()))
+        var tokens = image.accessControl().tokens();
+        return principals.stream()
+                .flatMap(user -> Stream.concat(tokens.ownedBy(user).stream(), tokens.requestedBy(user).stream()))
+                .distinct()
                 .<MetadataRecord>map(token -> new DelegationTokenRemoved(token.id()))
                 .toList();
     }

@@ -67,8 +67,13 @@ final class LeaderAndIsrRules {
     /// Applies `rule` to all partitions and returns a record for each change, in an order that depends on the
     /// image alone.
     List<MetadataRecord> applyToAll(Rule rule) {
+        return applyTo(image.topics(), rule);
+    }
+
+    /// The same for the partitions of some topics.
+    List<MetadataRecord> applyTo(Collection<Topic> topics, Rule rule) {
         var records = new ArrayList<MetadataRecord>();
-        image.topics().stream().sorted(Comparator.comparing(Topic::id)).forEach(topic -> {
+        topics.stream().sorted(Comparator.comparing(Topic::id)).forEach(topic -> {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 var state = topic.partitions().get(i);
                 var next = rule.next(topic, state);

@@ -4,14 +4,13 @@ import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.LoginCommand.AddOwnerGroups;
 import io.millrace.metadata.controller.LoginCommand.CreateTokenWithGroups;
 import io.millrace.metadata.controller.LoginCommand.RevokeSession;
+import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Decides a [LoginCommand].
@@ -36,12 +35,12 @@ final class LoginRules {
                                 Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, "The session has logged out.")
                         : DelegationTokenRules.create(image, token, groups, nowMs);
             case AddOwnerGroups(var owner, var groups) -> addGroups(image, owner, groups);
-            case RevokeSession session -> revoke(revoked, session, nowMs);
+            case RevokeSession session -> revoke(image.accessControl(), session, nowMs);
         };
     }
 
     private static ControllerResult addGroups(ClusterImage image, String owner, List<String> groups) {
-        var records = image.accessControl().delegationTokens().values().stream()
+        var records = image.accessControl().tokens().ownedBy(owner).stream()
                 .filter(token -> token.lacksGroups(owner, groups))
                 .limit(MAX_CHANGES)
                 .<MetadataRecord>map(token -> new DelegationTokenSet(token.withGroups(groups)))
@@ -49,12 +48,14 @@ final class LoginRules {
         return new ControllerResult(records, new Done());
     }
 
-    private static ControllerResult revoke(Map<Uuid, Long> revoked, RevokeSession session, long nowMs) {
+    private static ControllerResult revoke(AccessControlImage access, RevokeSession session, long nowMs) {
+        var revoked = access.revokedSessions();
         if (revoked.containsKey(session.id())) return ControllerResult.responseOnly(new Done());
         var records = new ArrayList<MetadataRecord>();
-        revoked.forEach((id, expiryMs) -> {
-            if (expiryMs < nowMs && records.size() < MAX_CHANGES) records.add(new MetadataRecord.SessionExpired(id));
-        });
+        access.revocations()
+                .expired(nowMs)
+                .limit(MAX_CHANGES)
+                .forEach(id -> records.add(new MetadataRecord.SessionExpired(id)));
         if (revoked.size() - records.size() >= MAX_REVOKED_SESSIONS)
             return ControllerResult.refused(Errors.POLICY_VIOLATION, "Too many sessions have logged out recently.");
         records.add(new MetadataRecord.SessionRevoked(session.id(), nowMs + session.periodMs()));

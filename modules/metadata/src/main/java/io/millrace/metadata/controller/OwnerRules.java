@@ -5,15 +5,15 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.QuotaEntity;
+import io.millrace.model.access.AclFilter;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +34,7 @@ final class OwnerRules {
                     Errors.UNSUPPORTED_VERSION,
                     ConfigChanges.needsUpgrade("An owner").message());
         var records = new ArrayList<MetadataRecord>();
-        var accessObjects = accessObjects(image, command.changes());
-        long subjects =
-                image.owners().keySet().stream().filter(OwnerRules::isSubject).count();
+        int subjects = image.owners().count(object -> object.kind().compareTo(OwnedObject.Kind.SUBJECT));
         for (var change : command.changes()) {
             var object = change.object();
             var present = image.owners().get(object);
@@ -44,7 +42,7 @@ final class OwnerRules {
             if (!problem.isEmpty()) return ControllerResult.refused(Errors.INVALID_REQUEST, problem);
             var wanted = change.ownership();
             if (wanted != null) {
-                var settings = settingsOf(object, image, accessObjects);
+                var settings = settingsOf(object, image);
                 if (settings == null)
                     return ControllerResult.refused(Errors.RESOURCE_NOT_FOUND, object + " does not exist");
                 if (present == null && isSubject(object) && ++subjects > MAX_SUBJECTS)
@@ -73,8 +71,7 @@ final class OwnerRules {
     }
 
     /// Null if the object does not exist.
-    private static @Nullable Set<String> settingsOf(
-            OwnedObject object, ClusterImage image, Map<OwnedObject, Set<String>> accessObjects) {
+    private static @Nullable Set<String> settingsOf(OwnedObject object, ClusterImage image) {
         var name = object.name();
         return switch (object.kind()) {
             case TOPIC ->
@@ -86,20 +83,32 @@ final class OwnerRules {
                         ? Set.of()
                         : null;
             case SUBJECT -> Set.of();
-            case USER, ACL, QUOTA -> accessObjects.get(object);
+            case USER -> image.accessControl().passwordsOfUser(name).isEmpty() ? null : Set.of();
+            case ACL -> hasAcl(image, object) ? Set.of() : null;
+            case QUOTA -> limitsOf(image, object);
         };
     }
 
-    /// The users, quotas and ACLs with their settings. ACLs can be many, so they are listed only if they are
-    /// needed.
-    private static Map<OwnedObject, Set<String>> accessObjects(ClusterImage image, List<OwnerChange> changes) {
-        var access = image.accessControl();
-        var objects = new HashMap<OwnedObject, Set<String>>();
-        for (var user : access.scramCredentials().keySet()) objects.put(OwnedObject.user(user.name()), Set.of());
-        access.quotas().forEach((entity, limits) -> objects.put(OwnedObject.quota(entity.parts()), limits.keySet()));
-        if (changes.stream().anyMatch(change -> change.object().kind() == OwnedObject.Kind.ACL))
-            for (var acl : access.acls().byId().values()) objects.put(OwnedObject.acl(acl), Set.of());
-        return objects;
+    /// The name begins with the principal, and ends with the name of the resources and the host.
+    private static boolean hasAcl(ClusterImage image, OwnedObject object) {
+        var words = object.words();
+        if (words.size() < 2) return false;
+        var resources = words.get(words.size() - 2);
+        var filter = new AclFilter(null, resources, AclFilter.Names.ANY, words.getFirst(), words.getLast(), null, null);
+        return image.accessControl().acls().selectedBy(filter).stream()
+                .map(OwnedObject::acl)
+                .anyMatch(object::equals);
+    }
+
+    /// Null if the quota does not exist.
+    private static @Nullable Set<String> limitsOf(ClusterImage image, OwnedObject quota) {
+        var parts = new TreeMap<String, String>();
+        for (var word : quota.words()) {
+            int equalSign = word.indexOf('=');
+            if (equalSign >= 0) parts.put(word.substring(0, equalSign), word.substring(equalSign + 1));
+        }
+        var limits = image.accessControl().quotas().get(new QuotaEntity(parts));
+        return limits != null && OwnedObject.quota(parts).equals(quota) ? limits.keySet() : null;
     }
 
     private static boolean isSubject(OwnedObject object) {

@@ -35,10 +35,11 @@ final class PlacementNode implements ReplicaCandidate {
     /// The same with the replicas that they have.
     static List<PlacementNode> withReplicas(ClusterImage image) {
         var nodes = allOf(image);
-        var counts = new HashMap<Integer, Integer>();
-        for (var topic : image.topics())
-            for (var partition : topic.partitions())
-                for (int id : partition.target()) counts.merge(id, 1, Integer::sum);
+        var counts = new HashMap<>(image.partitionCounts().replicas());
+        if (image.partitionCounts().reassigning() > 0)
+            for (var topic : image.topics())
+                for (var partition : topic.partitions())
+                    for (int id : partition.removing()) counts.merge(id, -1, Integer::sum);
         for (var node : nodes) node.replicas = counts.getOrDefault(node.id(), 0);
         return nodes;
     }

@@ -57,7 +57,7 @@ final class QuotaRules {
     static ControllerResult setExceededDiskQuotas(ClusterImage image, SetExceededDiskQuotas command) {
         var before = image.accessControl().exceededDiskQuotas().all();
         var now = new TreeSet<>(command.prefixes());
-        now.retainAll(DiskQuota.limits(image.accessControl().quotas()).keySet());
+        now.removeIf(prefix -> DiskQuota.limit(image.accessControl().quotas(), prefix) == 0);
         var records = new ArrayList<MetadataRecord>();
         for (var prefix : before) if (!now.contains(prefix)) records.add(new DiskQuotaExceeded(prefix, false));
         for (var prefix : now) if (!before.contains(prefix)) records.add(new DiskQuotaExceeded(prefix, true));

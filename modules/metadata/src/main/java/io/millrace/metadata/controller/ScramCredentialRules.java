@@ -8,7 +8,10 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.ScramUnset;
+import io.millrace.metadata.image.ScramUser;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,14 +51,18 @@ final class ScramCredentialRules {
 
     /// The principals of the users that have no credential after the command.
     private static Set<String> deletedUsers(ClusterImage image, AlterScramCredentials command) {
-        var remaining =
-                new LinkedHashSet<>(image.accessControl().scramCredentials().keySet());
+        var remaining = new LinkedHashMap<String, Set<ScramUser>>();
         var deleted = new LinkedHashSet<String>();
         for (var change : command.changes()) {
-            if (change.credential() != null) remaining.add(change.user());
-            else if (remaining.remove(change.user())) deleted.add(change.user().principal());
+            var principal = change.user().principal();
+            var passwords = remaining.computeIfAbsent(
+                    principal, _ -> new HashSet<>(image.accessControl().passwordsOf(principal)));
+            if (change.credential() != null) passwords.add(change.user());
+            else if (passwords.remove(change.user())) deleted.add(principal);
         }
-        for (var user : remaining) deleted.remove(user.principal());
+        remaining.forEach((principal, passwords) -> {
+            if (!passwords.isEmpty()) deleted.remove(principal);
+        });
         return deleted;
     }
 }

@@ -24,10 +24,11 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.InsertionOrdered;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class TopicCreation {
         var names = command.topics().stream().map(NewTopic::name).toList();
         var duplicates = DuplicateItems.find(names);
         boolean isTooLarge = countPartitions(command) > MAX_PARTITIONS;
-        var createdNames = new ArrayList<String>();
+        var createdNames = new TreeSet<String>(TopicNameRules::compareNormalized);
         var views = new ViewCreation(image);
         for (var requested : command.topics()) {
             if (duplicates.contains(requested.name())) continue;
@@ -169,7 +170,7 @@ final class TopicCreation {
     }
 
     private static Optional<ConfigSchema.ConfigError> validateName(
-            ClusterImage image, String name, Collection<String> createdNames) {
+            ClusterImage image, String name, NavigableSet<String> createdNames) {
         var invalidName = TopicNameRules.validate(name);
         if (invalidName.isPresent()) return error(Errors.INVALID_TOPIC_EXCEPTION, invalidName.get());
         if (name.equals(TopicNameRules.CLUSTER_METADATA))
@@ -184,14 +185,11 @@ final class TopicCreation {
         return Optional.empty();
     }
 
-    private static Optional<String> findCollision(ClusterImage image, String name, Collection<String> createdNames) {
-        if (name.indexOf('.') < 0 && name.indexOf('_') < 0) return Optional.empty();
-        for (var topic : image.readableTopics()) {
-            if (TopicNameRules.collide(name, topic.name())) return Optional.of(topic.name());
-        }
-        return createdNames.stream()
-                .filter(other -> TopicNameRules.collide(name, other))
-                .findFirst();
+    private static Optional<String> findCollision(ClusterImage image, String name, NavigableSet<String> createdNames) {
+        if (!TopicNameRules.canCollide(name)) return Optional.empty();
+        return image.findCollision(name)
+                .or(() -> Optional.ofNullable(createdNames.floor(name))
+                        .filter(other -> TopicNameRules.collide(name, other)));
     }
 
     private static Optional<ConfigSchema.ConfigError> error(Errors code, String message) {

@@ -1,66 +1,89 @@
 package io.millrace.metadata.image;
 
-import io.millrace.model.InsertionOrdered;
+import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.access.AclSet;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// The quotas, SCRAM credentials, ACLs and delegation tokens of the cluster.
 ///
 /// @param quotas             limits by name, for each quota entity
 /// @param exceededDiskQuotas the topic prefixes whose topics take more than their disk quota. Each has a quota
-/// @param delegationTokens   by id, also those that have expired and are not deleted yet
-/// @param revokedSessions    the console sessions that have logged out, each with the time until which it matters
+/// @param tokens             also the tokens that have expired and are not deleted yet
 public record AccessControlImage(
-        Map<QuotaEntity, Map<String, Double>> quotas,
-        Map<ScramUser, ScramCredential> scramCredentials,
+        PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas,
+        PersistentTreeMap<ScramUser, ScramCredential> scramCredentials,
         AclSet acls,
         TopicPrefixes exceededDiskQuotas,
-        Map<Uuid, DelegationToken> delegationTokens,
-        Map<Uuid, Long> revokedSessions) {
+        DelegationTokens tokens,
+        RevokedSessions revocations) {
 
-    static final AccessControlImage NONE =
-            new AccessControlImage(Map.of(), Map.of(), AclSet.EMPTY, TopicPrefixes.NONE, Map.of(), Map.of());
-
-    public AccessControlImage {
-        quotas = InsertionOrdered.copyOf(quotas);
-        scramCredentials = InsertionOrdered.copyOf(scramCredentials);
-        delegationTokens = InsertionOrdered.copyOf(delegationTokens);
-        revokedSessions = InsertionOrdered.copyOf(revokedSessions);
-    }
+    static final AccessControlImage NONE = new AccessControlImage(
+            PersistentTreeMap.empty(),
+            PersistentTreeMap.empty(),
+            AclSet.EMPTY,
+            TopicPrefixes.NONE,
+            DelegationTokens.NONE,
+            RevokedSessions.NONE);
 
     /// Whether a principal such as `User:ann` has a password here.
     public boolean hasPassword(String principal) {
-        return scramCredentials.keySet().stream().anyMatch(user -> principal.equals(user.principal()));
+        return !passwordsOf(principal).isEmpty();
     }
 
-    AccessControlImage withQuotas(Map<QuotaEntity, Map<String, Double>> quotas) {
-        return new AccessControlImage(
-                quotas, scramCredentials, acls, exceededDiskQuotas, delegationTokens, revokedSessions);
+    /// The keys in [#scramCredentials] of a principal such as `User:ann`, one for each mechanism.
+    public List<ScramUser> passwordsOf(String principal) {
+        if (!principal.startsWith(ScramUser.PRINCIPAL_PREFIX)) return List.of();
+        return passwordsOfUser(principal.substring(ScramUser.PRINCIPAL_PREFIX.length()));
     }
 
-    AccessControlImage withScramCredentials(Map<ScramUser, ScramCredential> scramCredentials) {
-        return new AccessControlImage(
-                quotas, scramCredentials, acls, exceededDiskQuotas, delegationTokens, revokedSessions);
+    /// The same for a name such as `ann`.
+    public List<ScramUser> passwordsOfUser(String name) {
+        return scramCredentials
+                .entries(user -> user.name().compareTo(name))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
-    AccessControlImage withAcls(AclSet acls) {
-        return new AccessControlImage(
-                quotas, scramCredentials, acls, exceededDiskQuotas, delegationTokens, revokedSessions);
+    /// The quotas of a type that is never combined with other types: IP addresses, or topic prefixes.
+    public Stream<Map.Entry<QuotaEntity, Map<String, Double>>> quotasOfType(String type) {
+        return quotas.entries(entity ->
+                entity.parts().isEmpty() ? -1 : entity.parts().firstKey().compareTo(type));
     }
 
-    AccessControlImage withExceededDiskQuotas(TopicPrefixes exceededDiskQuotas) {
-        return new AccessControlImage(
-                quotas, scramCredentials, acls, exceededDiskQuotas, delegationTokens, revokedSessions);
+    /// The [#tokens] by id.
+    public Map<Uuid, DelegationToken> delegationTokens() {
+        return tokens.byId();
     }
 
-    AccessControlImage withDelegationTokens(Map<Uuid, DelegationToken> delegationTokens) {
-        return new AccessControlImage(
-                quotas, scramCredentials, acls, exceededDiskQuotas, delegationTokens, revokedSessions);
+    /// The console sessions that have logged out, each with the time until which it matters.
+    public Map<Uuid, Long> revokedSessions() {
+        return revocations.expiriesMs();
     }
 
-    AccessControlImage withRevokedSessions(Map<Uuid, Long> revokedSessions) {
-        return new AccessControlImage(
-                quotas, scramCredentials, acls, exceededDiskQuotas, delegationTokens, revokedSessions);
+    AccessControlImage withQuotas(PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas) {
+        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+    }
+
+    AccessControlImage withScramCredentials(PersistentTreeMap<ScramUser, ScramCredential> scramCredentials) {
+        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+    }
+
+    AccessControlImage with(AclSet acls) {
+        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+    }
+
+    AccessControlImage with(TopicPrefixes exceededDiskQuotas) {
+        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+    }
+
+    AccessControlImage with(DelegationTokens tokens) {
+        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+    }
+
+    AccessControlImage with(RevokedSessions revocations) {
+        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 }

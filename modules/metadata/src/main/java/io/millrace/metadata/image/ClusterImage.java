@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.Ownership;
 import io.millrace.model.record.ProducerIdRanges;
@@ -31,7 +32,7 @@ public final class ClusterImage {
             AccessControlImage.NONE,
             RemoteLogs.NONE,
             Links.NONE,
-            BucketMap.empty());
+            PersistentTreeMap.empty());
 
     private final long index;
     private final ClusterProperties properties;
@@ -41,7 +42,7 @@ public final class ClusterImage {
     private final AccessControlImage accessControl;
     private final RemoteLogs remoteLogs;
     private final Links links;
-    private final BucketMap<OwnedObject, Ownership> owners;
+    private final PersistentTreeMap<OwnedObject, Ownership> owners;
 
     /// The result of [#hash]; null until it is needed. Threads that compute it at the same time get the same value.
     private @Nullable Long hash;
@@ -55,7 +56,7 @@ public final class ClusterImage {
             AccessControlImage accessControl,
             RemoteLogs remoteLogs,
             Links links,
-            BucketMap<OwnedObject, Ownership> owners) {
+            PersistentTreeMap<OwnedObject, Ownership> owners) {
         this.index = index;
         this.properties = properties;
         this.nodes = nodes;
@@ -104,9 +105,30 @@ public final class ClusterImage {
         return topics.totals().counts();
     }
 
+    /// About how many objects [#hash] has to read: all but the topics and their partitions. Takes no time.
+    public int objectCount() {
+        return configs.size()
+                + owners.size()
+                + topics.views().all().size()
+                + topics.tombstones().all().size()
+                + provenance().deadLetterTopics().size()
+                + accessControl.quotas().size()
+                + accessControl.scramCredentials().size()
+                + accessControl.acls().byId().size()
+                + accessControl.delegationTokens().size()
+                + accessControl.revokedSessions().size()
+                + remoteLogs.size()
+                + links.size();
+    }
+
     /// The difference to an earlier image of the same cluster.
     public ImageDelta deltaSince(ClusterImage earlier) {
         return ImageDelta.between(earlier, this);
+    }
+
+    /// Only the [ImageDelta#configs] of [#deltaSince].
+    public Collection<ConfigResource> configsChangedSince(ClusterImage earlier) {
+        return ImageDelta.configs(earlier, this);
     }
 
     /// The index in the metadata log that this image corresponds to; 0 before the first record.
@@ -142,7 +164,7 @@ public final class ClusterImage {
     }
 
     /// The objects that cluster files with an owner have declared.
-    public Map<OwnedObject, Ownership> owners() {
+    public PersistentTreeMap<OwnedObject, Ownership> owners() {
         return owners;
     }
 
@@ -200,6 +222,11 @@ public final class ClusterImage {
         return Collections.unmodifiableList(all);
     }
 
+    /// The name of a topic or a view with which `name` would [collide][TopicNameRules#collide].
+    public Optional<String> findCollision(String name) {
+        return topics.findCollision(name);
+    }
+
     /// The id of the topic that has the records of a readable topic: of a view, the source. Other ids stay.
     public Uuid sourceId(Uuid topic) {
         return view(topic).map(TopicView::source).orElse(topic);
@@ -241,18 +268,18 @@ public final class ClusterImage {
 
     /// Whether a topic with this id was deleted; only the last 10,000 deleted ids are kept.
     public boolean wasDeleted(Uuid id) {
-        return topic(id).isEmpty() && topics.deletedIds().contains(id);
+        return topic(id).isEmpty() && topics.tombstones().count(id) > 0;
     }
 
     /// Whether a read-only cluster has deleted a topic only because its source had, so that the topic may come back.
     /// Each such deletion leaves two tombstones: this cluster's and the source's.
     public boolean wasDeletedBySource(Uuid id) {
-        return wasDeleted(id) && Collections.frequency(topics.deletedIds(), id) % 2 == 0;
+        return wasDeleted(id) && topics.tombstones().count(id) % 2 == 0;
     }
 
     /// Whether [#wasDeleted] is true for every topic that was ever deleted.
     public boolean knowsAllDeletions() {
-        return topics.deletedIds().size() < TopicsImage.MAX_DELETED_IDS;
+        return topics.tombstones().all().size() < Tombstones.MAX_SIZE;
     }
 
     public Optional<Node> node(int id) {

@@ -38,8 +38,6 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.Split;
-import io.millrace.model.access.Acl;
-import io.millrace.model.access.AclSet;
 import io.millrace.model.owner.OwnedObject;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,7 +46,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -70,13 +67,10 @@ final class ClusterImageBuilder {
     private long hashSum;
     private ClusterProperties properties;
     private AccessControlImage accessControl;
-    private @Nullable Map<Uuid, Acl> acls;
-    private @Nullable Map<Uuid, DelegationToken> tokens;
-    private @Nullable Map<Uuid, Long> revokedSessions;
     private ViewsImage views;
     private Provenance provenance;
     private final RemoteLogs.Builder remoteLogs;
-    private final Links.Builder links;
+    private Links links;
     private final OwnersBuilder owners;
 
     /// Whether a record may have changed the contents.
@@ -115,7 +109,7 @@ final class ClusterImageBuilder {
         this.views = before.topicsImage().views();
         this.provenance = before.provenance();
         this.remoteLogs = new RemoteLogs.Builder(before.remoteLogs());
-        this.links = new Links.Builder(before.links());
+        this.links = before.links();
         this.owners = before.ownersBuilder();
     }
 
@@ -183,10 +177,7 @@ final class ClusterImageBuilder {
             case ViewCreated(var view) -> createView(view);
             case ViewDeleted(var id) -> {
                 check(views.find(id).isPresent(), "there is no view " + id);
-                owners.remove(OwnedObject.topic(views.find(id).orElseThrow().name()));
-                views = views.without(id);
-                remoteLogs.removeTopic(id);
-                provenance = provenance.without(id);
+                deleteView(views.find(id).orElseThrow());
             }
             case ViewCreatorSet(var id, var creator) -> {
                 check(views.find(id).isPresent(), "there is no view " + id);
@@ -200,7 +191,7 @@ final class ClusterImageBuilder {
                 check(hasTopic(partition.topicId()), "there is no topic " + partition.topicId());
                 remoteLogs.set(partition, log);
             }
-            case LinkRecord link -> links.apply(link);
+            case LinkRecord link -> links = links.after(link);
             case StoreClockSet(var clock) -> remoteLogs.setClock(clock);
             case TopicFollowed(var id) -> {
                 check(hasTopic(id) || views.find(id).isPresent(), "there is no topic " + id);
@@ -227,25 +218,32 @@ final class ClusterImageBuilder {
                 changeQuotas(entity, limits -> limits.remove(name));
                 owners.onQuotaUnset(entity, name, accessControl);
             }
-            case DiskQuotaExceeded(var prefix, boolean isExceeded) -> changeExceededDiskQuotas(prefix, isExceeded);
+            case DiskQuotaExceeded(var prefix, boolean isExceeded) ->
+                accessControl =
+                        accessControl.with(accessControl.exceededDiskQuotas().with(prefix, isExceeded));
             case ScramSet(var user, var credential) ->
                 accessControl = accessControl.withScramCredentials(
-                        changedCopy(accessControl.scramCredentials(), all -> all.put(user, credential)));
+                        accessControl.scramCredentials().with(user, credential));
             case ScramUnset(var user) -> {
                 accessControl = accessControl.withScramCredentials(
-                        changedCopy(accessControl.scramCredentials(), all -> all.remove(user)));
+                        accessControl.scramCredentials().without(user));
                 owners.onScramUnset(user.name(), accessControl);
             }
-            case AclAdded(var id, var acl) -> mutableAcls().put(id, acl);
+            case AclAdded(var id, var acl) ->
+                accessControl = accessControl.with(accessControl.acls().with(id, acl));
             case AclRemoved(var id) -> {
-                var acl = mutableAcls().remove(id);
+                var acl = accessControl.acls().byId().get(id);
                 if (acl != null) owners.remove(OwnedObject.acl(acl));
+                accessControl = accessControl.with(accessControl.acls().without(id));
             }
-            case DelegationTokenSet(var token) -> mutableTokens().put(token.id(), token);
-            case DelegationTokenRemoved(var id) -> mutableTokens().remove(id);
+            case DelegationTokenSet(var token) ->
+                accessControl = accessControl.with(accessControl.tokens().with(token));
+            case DelegationTokenRemoved(var id) ->
+                accessControl = accessControl.with(accessControl.tokens().without(id));
             case MetadataRecord.SessionRevoked(var id, long expiryMs) ->
-                mutableSessions().put(id, expiryMs);
-            case MetadataRecord.SessionExpired(var id) -> mutableSessions().remove(id);
+                accessControl = accessControl.with(accessControl.revocations().with(id, expiryMs));
+            case MetadataRecord.SessionExpired(var id) ->
+                accessControl = accessControl.with(accessControl.revocations().without(id));
             case ProducerIdsAllocated allocated -> {
                 long end = allocated.end();
                 check(end > properties.nextProducerId(), "producer ids up to " + end + " were already allocated");
@@ -297,9 +295,9 @@ final class ClusterImageBuilder {
                 nodes == null ? before.nodeMap() : Collections.unmodifiableMap(nodes),
                 buildTopics(),
                 before.configMaps().with(changedConfigs, Map::isEmpty),
-                buildAccessControl(),
+                accessControl,
                 remoteLogs.build(),
-                links.build(),
+                links,
                 owners.build());
     }
 
@@ -314,12 +312,6 @@ final class ClusterImageBuilder {
                                 deletedIds,
                                 new TopicsImage.Totals(counts.build(), hashSum));
         return views == topics.views() && provenance == topics.provenance() ? topics : topics.with(views, provenance);
-    }
-
-    private AccessControlImage buildAccessControl() {
-        var built = acls == null ? accessControl : accessControl.withAcls(new AclSet(acls));
-        if (revokedSessions != null) built = built.withRevokedSessions(revokedSessions);
-        return tokens == null ? built : built.withDelegationTokens(tokens);
     }
 
     private Collection<Topic> buildChangedTopics() {
@@ -354,6 +346,13 @@ final class ClusterImageBuilder {
         views = views.with(view);
     }
 
+    private void deleteView(TopicView view) {
+        views = views.without(view);
+        provenance = provenance.without(view.id());
+        remoteLogs.removeTopic(view.id());
+        owners.remove(OwnedObject.topic(view.name()));
+    }
+
     private boolean hasTopic(Uuid id) {
         return changedTopics.containsKey(id) || existingTopic(id).isPresent();
     }
@@ -373,14 +372,9 @@ final class ClusterImageBuilder {
         deletedIds.add(id);
         provenance = provenance.without(id);
         remoteLogs.removeTopic(id);
-        links.removeTopic(id);
+        links = links.withoutTopic(id);
         owners.remove(OwnedObject.topic(name));
-        for (var view : views.ofSource(id)) {
-            provenance = provenance.without(view.id());
-            remoteLogs.removeTopic(view.id());
-            owners.remove(OwnedObject.topic(view.name()));
-        }
-        views = views.withoutSource(id);
+        views.ofSource(id).forEach(this::deleteView);
         removeConfigs(ConfigResource.topic(name));
     }
 
@@ -407,38 +401,12 @@ final class ClusterImageBuilder {
         changedConfigs.put(resource, Map.of());
     }
 
+    /// Removes an entity without limits: a snapshot would not contain it, so the image must not either.
     private void changeQuotas(QuotaEntity entity, Consumer<Map<String, Double>> change) {
-        var limits = changedCopy(accessControl.quotas().getOrDefault(entity, Map.of()), change);
+        var quotas = accessControl.quotas();
+        var limits = changedCopy(quotas.getOrDefault(entity, Map.of()), change);
         accessControl =
-                accessControl.withQuotas(changedCopy(accessControl.quotas(), all -> putOrRemove(all, entity, limits)));
-    }
-
-    private void changeExceededDiskQuotas(String prefix, boolean isExceeded) {
-        var prefixes = new TreeSet<>(accessControl.exceededDiskQuotas().all());
-        if (isExceeded) prefixes.add(prefix);
-        else prefixes.remove(prefix);
-        accessControl = accessControl.withExceededDiskQuotas(new TopicPrefixes(prefixes));
-    }
-
-    /// Removes empty entries: a snapshot would not contain them, so the image must not either.
-    private static <K, V> void putOrRemove(Map<K, Map<String, V>> all, K key, Map<String, V> contents) {
-        if (contents.isEmpty()) all.remove(key);
-        else all.put(key, contents);
-    }
-
-    private Map<Uuid, Acl> mutableAcls() {
-        if (acls == null) acls = new LinkedHashMap<>(accessControl.acls().byId());
-        return acls;
-    }
-
-    private Map<Uuid, DelegationToken> mutableTokens() {
-        if (tokens == null) tokens = new LinkedHashMap<>(accessControl.delegationTokens());
-        return tokens;
-    }
-
-    private Map<Uuid, Long> mutableSessions() {
-        if (revokedSessions == null) revokedSessions = new LinkedHashMap<>(accessControl.revokedSessions());
-        return revokedSessions;
+                accessControl.withQuotas(limits.isEmpty() ? quotas.without(entity) : quotas.with(entity, limits));
     }
 
     private Map<Integer, Node> mutableNodes() {
@@ -449,7 +417,8 @@ final class ClusterImageBuilder {
     private static <K, V> Map<K, V> changedCopy(Map<K, V> map, Consumer<Map<K, V>> change) {
         var copy = new LinkedHashMap<>(map);
         change.accept(copy);
-        return Collections.unmodifiableMap(copy);
+        // a single entry has no order to keep, and takes a tenth of the memory in this form
+        return copy.size() == 1 ? Map.copyOf(copy) : Collections.unmodifiableMap(copy);
     }
 
     private static void check(boolean condition, String message) {

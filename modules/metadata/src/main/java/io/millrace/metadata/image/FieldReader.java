@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// [UnreadableRecordException], and allocates no more memory than the input is long.
 public final class FieldReader {
 
+    private static final char REPLACEMENT_CHARACTER = 0xfffd;
+
     private final ByteBuffer bytes;
 
     public FieldReader(ByteBuffer bytes) {
@@ -81,9 +83,16 @@ public final class FieldReader {
     }
 
     public String text() {
-        var slice = bytes();
+        var utf8 = new byte[count()];
+        bytes.get(utf8);
+        var text = new String(utf8, StandardCharsets.UTF_8);
+        // only a decoder tells invalid bytes from a replacement character that was written, and it is slow
+        if (text.indexOf(REPLACEMENT_CHARACTER) < 0) return text;
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(slice).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(utf8))
+                    .toString();
         } catch (CharacterCodingException e) {
             throw new UnreadableRecordException("invalid UTF-8", e);
         }

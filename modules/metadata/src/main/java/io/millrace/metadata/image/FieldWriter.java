@@ -58,6 +58,11 @@ public final class FieldWriter {
 
     /// @throws IllegalArgumentException when the text contains an unpaired surrogate, which UTF-8 cannot encode
     public void text(String value) {
+        // getBytes writes a question mark for an unpaired surrogate; only an encoder refuses it, and it is slow
+        if (!hasSurrogate(value)) {
+            bytes(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));
+            return;
+        }
         try {
             var encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));
             count(encoded.remaining());
@@ -65,6 +70,11 @@ public final class FieldWriter {
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("the text cannot be written as UTF-8", e);
         }
+    }
+
+    private static boolean hasSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) if (Character.isSurrogate(text.charAt(i))) return true;
+        return false;
     }
 
     /// The bytes from position to limit, with a length prefix.

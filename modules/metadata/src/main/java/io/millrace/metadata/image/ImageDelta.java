@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The difference between two images, so that listeners process only what changed.
 ///
@@ -32,6 +33,14 @@ public record ImageDelta(
 
     /// @param partitions numbers of the new or changed partitions, in ascending order
     public record ChangedTopic(Topic before, Topic now, List<Integer> partitions) {}
+
+    /// Whether nothing in this delta has changed. Users, ACLs, quotas, links and remote logs are not part of it.
+    public boolean isEmpty() {
+        return !nodesChanged
+                && !levelChanged
+                && Stream.of(created, changed, deleted, createdViews, deletedViews, configs)
+                        .allMatch(Collection::isEmpty);
+    }
 
     /// Compares only the topics and settings that the images do not share.
     static ImageDelta between(ClusterImage earlier, ClusterImage later) {
@@ -61,10 +70,7 @@ public record ImageDelta(
 
     /// The views of `image` that `other` does not have.
     private static List<TopicView> missingViews(ClusterImage image, ClusterImage other) {
-        if (image.topicsImage().views() == other.topicsImage().views()) return List.of();
-        return image.views().stream()
-                .filter(view -> other.view(view.id()).isEmpty())
-                .toList();
+        return image.topicsImage().views().missingIn(other.topicsImage().views());
     }
 
     private static void addChange(Topic before, Topic now, List<ChangedTopic> changed) {
@@ -79,7 +85,7 @@ public record ImageDelta(
             changed.add(new ChangedTopic(before, now, List.copyOf(partitions)));
     }
 
-    private static Collection<ConfigResource> configs(ClusterImage earlier, ClusterImage later) {
+    static Collection<ConfigResource> configs(ClusterImage earlier, ClusterImage later) {
         var changed = new TreeSet<ConfigResource>();
         addDifferences(earlier.configMaps(), later.configMaps(), changed);
         addDifferences(later.configMaps(), earlier.configMaps(), changed);

@@ -40,7 +40,7 @@ final class ImageRecords {
 
     private ImageRecords() {}
 
-    /// Sorted, so that equal contents give equal records.
+    /// Sorted, so that equal contents give equal records. Most maps of an image are in the order of their keys.
     static List<MetadataRecord> of(ClusterImage image) {
         return of(image, image.topics());
     }
@@ -63,7 +63,7 @@ final class ImageRecords {
         if (!properties.voters().isEmpty()) records.add(new VotersChanged(properties.voters()));
         properties.removedNodes().forEach(id -> records.add(new NodeRemoved(id)));
         sorted(image.nodeMap()).values().forEach(node -> records.add(new NodeRegistered(node)));
-        image.topicsImage().deletedIds().forEach(id -> records.add(new TopicTombstone(id)));
+        image.topicsImage().tombstones().all().forEach(id -> records.add(new TopicTombstone(id)));
         topics.stream().sorted(Comparator.comparing(Topic::name)).forEach(topic -> {
             records.add(new TopicCreated(topic.id(), topic.name()));
             for (int i = 0; i < topic.partitions().size(); i++) {
@@ -75,30 +75,30 @@ final class ImageRecords {
         image.views().stream()
                 .sorted(Comparator.comparing(TopicView::name))
                 .forEach(view -> records.add(new ViewCreated(view)));
-        sorted(image.provenance().viewCreators())
-                .forEach((id, creator) -> records.add(new ViewCreatorSet(id, creator)));
-        sorted(image.provenance().deadLetterTopics())
+        image.provenance().viewCreators().forEach((id, creator) -> records.add(new ViewCreatorSet(id, creator)));
+        image.provenance()
+                .deadLetterTopics()
                 .forEach((id, sources) -> records.add(new DeadLetterSourcesSet(id, sources)));
         addRemoteLogs(image.remoteLogs(), records);
         image.links().addRecords(records);
         sorted(image.configMaps())
                 .forEach((resource, settings) ->
                         sorted(settings).forEach((name, value) -> records.add(new ConfigSet(resource, name, value))));
-        sorted(image.accessControl().quotas())
+        image.accessControl()
+                .quotas()
                 .forEach((entity, limits) ->
                         sorted(limits).forEach((name, limit) -> records.add(new QuotaSet(entity, name, limit))));
         for (var prefix : image.accessControl().exceededDiskQuotas().all())
             records.add(new DiskQuotaExceeded(prefix, true));
-        sorted(image.accessControl().scramCredentials())
+        image.accessControl()
+                .scramCredentials()
                 .forEach((user, credential) -> records.add(new ScramSet(user, credential)));
-        sorted(image.accessControl().acls().byId()).forEach((id, acl) -> records.add(new AclAdded(id, acl)));
-        sorted(image.accessControl().delegationTokens())
-                .values()
-                .forEach(token -> records.add(new DelegationTokenSet(token)));
-        sorted(image.accessControl().revokedSessions())
+        image.accessControl().acls().byId().forEach((id, acl) -> records.add(new AclAdded(id, acl)));
+        image.accessControl().delegationTokens().values().forEach(token -> records.add(new DelegationTokenSet(token)));
+        image.accessControl()
+                .revokedSessions()
                 .forEach((id, expiryMs) -> records.add(new MetadataRecord.SessionRevoked(id, expiryMs)));
-        sorted(image.owners())
-                .forEach((object, ownership) -> records.add(new MetadataRecord.OwnerSet(object, ownership)));
+        image.owners().forEach((object, ownership) -> records.add(new MetadataRecord.OwnerSet(object, ownership)));
         return List.copyOf(records);
     }
 

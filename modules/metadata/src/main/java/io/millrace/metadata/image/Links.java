@@ -8,14 +8,12 @@ import io.millrace.metadata.image.MetadataRecord.MirrorPartitionSet;
 import io.millrace.metadata.image.MetadataRecord.MirrorSet;
 import io.millrace.metadata.image.MetadataRecord.SharedProducerIdsUsed;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PersistentTreeMap;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +24,34 @@ public final class Links {
     private static final Comparator<PartitionId> BY_TOPIC =
             Comparator.comparing(PartitionId::topicId).thenComparingInt(PartitionId::index);
 
-    static final Links NONE = new Links();
+    static final Links NONE = new Links(
+            PersistentTreeMap.empty(),
+            PersistentTreeMap.empty(),
+            PersistentTreeMap.empty(BY_TOPIC),
+            PersistentTreeMap.empty(),
+            0);
 
-    private final SortedMap<Uuid, Link> links = new TreeMap<>();
-    private final SortedMap<Uuid, Mirror> mirrors = new TreeMap<>();
-    private final SortedMap<PartitionId, MirrorPartition> partitions = new TreeMap<>(BY_TOPIC);
-    private final SortedMap<Uuid, List<Export>> exports = new TreeMap<>();
-    private long sharedProducerIdsEnd;
+    private final PersistentTreeMap<Uuid, Link> links;
+    private final PersistentTreeMap<Uuid, Mirror> mirrors;
+    private final PersistentTreeMap<PartitionId, MirrorPartition> partitions;
+    private final PersistentTreeMap<Uuid, List<Export>> exports;
+    private final long sharedProducerIdsEnd;
 
-    private Links() {}
+    private Links(
+            PersistentTreeMap<Uuid, Link> links,
+            PersistentTreeMap<Uuid, Mirror> mirrors,
+            PersistentTreeMap<PartitionId, MirrorPartition> partitions,
+            PersistentTreeMap<Uuid, List<Export>> exports,
+            long sharedProducerIdsEnd) {
+        this.links = links;
+        this.mirrors = mirrors;
+        this.partitions = partitions;
+        this.exports = exports;
+        this.sharedProducerIdsEnd = sharedProducerIdsEnd;
+    }
 
     public Collection<Link> all() {
-        return Collections.unmodifiableCollection(links.values());
+        return links.values();
     }
 
     public Optional<Link> find(Uuid id) {
@@ -60,8 +74,8 @@ public final class Links {
     }
 
     /// By topic id.
-    public Map<Uuid, Mirror> mirrors() {
-        return Collections.unmodifiableMap(mirrors);
+    public PersistentTreeMap<Uuid, Mirror> mirrors() {
+        return mirrors;
     }
 
     public MirrorPartition partition(PartitionId id) {
@@ -74,11 +88,15 @@ public final class Links {
 
     /// By topic id.
     public Map<Uuid, List<Export>> exports() {
-        return Collections.unmodifiableMap(exports);
+        return exports;
     }
 
     long sharedProducerIdsEnd() {
         return sharedProducerIdsEnd;
+    }
+
+    int size() {
+        return links.size() + mirrors.size() + partitions.size() + exports.size();
     }
 
     void addRecords(List<MetadataRecord> records) {
@@ -89,59 +107,33 @@ public final class Links {
         exports.forEach((topic, ofTopic) -> records.add(new ExportsSet(topic, ofTopic)));
     }
 
-    /// Builds the links of the next image. Copies them only if they change.
-    static final class Builder {
+    Links after(LinkRecord record) {
+        long end = sharedProducerIdsEnd;
+        return switch (record) {
+            case LinkSet(var link) -> new Links(links.with(link.id(), link), mirrors, partitions, exports, end);
+            case LinkRemoved(var id) -> new Links(links.without(id), mirrors, partitions, exports, end);
+            case MirrorSet(var topic, var mirror) ->
+                mirror == null
+                        ? withoutMirror(topic)
+                        : new Links(links, mirrors.with(topic, mirror), partitions, exports, end);
+            case MirrorPartitionSet(var id, var state) ->
+                new Links(links, mirrors, partitions.with(id, state), exports, end);
+            case ExportsSet(var topic, var ofTopic) ->
+                new Links(links, mirrors, partitions, exports.with(topic, ofTopic), end);
+            case SharedProducerIdsUsed(long newEnd) -> new Links(links, mirrors, partitions, exports, newEnd);
+        };
+    }
 
-        private Links current;
-        private boolean isCopied;
+    Links withoutTopic(Uuid topic) {
+        var rest = mirrors.containsKey(topic) ? withoutMirror(topic) : this;
+        if (!exports.containsKey(topic)) return rest;
+        return new Links(links, rest.mirrors, rest.partitions, exports.without(topic), sharedProducerIdsEnd);
+    }
 
-        Builder(Links before) {
-            this.current = before;
-        }
-
-        void apply(LinkRecord record) {
-            var next = mutable();
-            switch (record) {
-                case LinkSet(var link) -> next.links.put(link.id(), link);
-                case LinkRemoved(var id) -> next.links.remove(id);
-                case MirrorSet(var topic, var mirror) -> {
-                    if (mirror == null) removeMirror(topic);
-                    else next.mirrors.put(topic, mirror);
-                }
-                case MirrorPartitionSet(var id, var state) -> next.partitions.put(id, state);
-                case ExportsSet(var topic, var ofTopic) -> next.exports.put(topic, ofTopic);
-                case SharedProducerIdsUsed(long end) -> next.sharedProducerIdsEnd = end;
-            }
-        }
-
-        void removeTopic(Uuid topic) {
-            if (current.mirrors.containsKey(topic)) removeMirror(topic);
-            if (current.exports.containsKey(topic)) mutable().exports.remove(topic);
-        }
-
-        private void removeMirror(Uuid topic) {
-            mutable().mirrors.remove(topic);
-            mutable()
-                    .partitions
-                    .subMap(new PartitionId(topic, 0), new PartitionId(topic, Integer.MAX_VALUE))
-                    .clear();
-        }
-
-        private Links mutable() {
-            if (isCopied) return current;
-            var copy = new Links();
-            copy.links.putAll(current.links);
-            copy.mirrors.putAll(current.mirrors);
-            copy.partitions.putAll(current.partitions);
-            copy.exports.putAll(current.exports);
-            copy.sharedProducerIdsEnd = current.sharedProducerIdsEnd;
-            current = copy;
-            isCopied = true;
-            return copy;
-        }
-
-        Links build() {
-            return current;
-        }
+    private Links withoutMirror(Uuid topic) {
+        var others = partitions;
+        for (var entry : partitions.entries(id -> id.topicId().compareTo(topic)).toList())
+            others = others.without(entry.getKey());
+        return new Links(links, mirrors.without(topic), others, exports, sharedProducerIdsEnd);
     }
 }

@@ -1,12 +1,9 @@
 package io.millrace.metadata.image;
 
 import io.millrace.config.GroupSettings;
+import io.millrace.model.PersistentTreeMap;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.Ownership;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the owners of the next image.
@@ -15,22 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// again inherits no owner. Subjects are not in the metadata, and the registry ends their ownership.
 final class OwnersBuilder {
 
-    private final BucketMap<OwnedObject, Ownership> before;
-    private final Set<OwnedObject> removed = new LinkedHashSet<>();
-    private final Map<OwnedObject, Ownership> changed = new LinkedHashMap<>();
+    private PersistentTreeMap<OwnedObject, Ownership> owners;
 
-    OwnersBuilder(BucketMap<OwnedObject, Ownership> before) {
-        this.before = before;
+    OwnersBuilder(PersistentTreeMap<OwnedObject, Ownership> before) {
+        this.owners = before;
     }
 
     void set(OwnedObject object, @Nullable Ownership ownership) {
-        if (ownership == null) remove(object);
-        else changed.put(object, ownership);
+        owners = ownership == null ? owners.without(object) : owners.with(object, ownership);
     }
 
     void remove(OwnedObject object) {
-        changed.remove(object);
-        if (before.containsKey(object)) removed.add(object);
+        owners = owners.without(object);
     }
 
     /// The isolation level is the setting that makes a share group a queue.
@@ -44,23 +37,21 @@ final class OwnersBuilder {
     void onQuotaUnset(QuotaEntity entity, String limit, AccessControlImage after) {
         var quota = OwnedObject.quota(entity.parts());
         removeSetting(quota, limit);
-        var ownership = changed.get(quota);
+        var ownership = owners.get(quota);
         if (ownership != null
                 && (ownership.settings().isEmpty() || !after.quotas().containsKey(entity))) remove(quota);
     }
 
     void onScramUnset(String user, AccessControlImage after) {
-        if (after.scramCredentials().keySet().stream()
-                .noneMatch(other -> other.name().equals(user))) remove(OwnedObject.user(user));
+        if (after.passwordsOfUser(user).isEmpty()) remove(OwnedObject.user(user));
     }
 
     private void removeSetting(OwnedObject object, String setting) {
-        var ownership =
-                changed.containsKey(object) || removed.contains(object) ? changed.get(object) : before.get(object);
-        if (ownership != null) changed.put(object, ownership.retaining(name -> !name.equals(setting)));
+        var ownership = owners.get(object);
+        if (ownership != null) set(object, ownership.retaining(name -> !name.equals(setting)));
     }
 
-    BucketMap<OwnedObject, Ownership> build() {
-        return before.with(removed, changed);
+    PersistentTreeMap<OwnedObject, Ownership> build() {
+        return owners;
     }
 }

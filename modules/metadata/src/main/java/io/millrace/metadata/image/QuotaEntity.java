@@ -1,11 +1,9 @@
 package io.millrace.metadata.image;
 
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a quota applies to: a user, a client id, both, an IP address, or topics with a common prefix.
@@ -46,12 +44,15 @@ public record QuotaEntity(SortedMap<String, String> parts) implements Comparable
     /// Compares part by part, type before name, so that only equal entities are the same key of a sorted map.
     @Override
     public int compareTo(QuotaEntity other) {
-        return Arrays.compare(texts(), other.texts());
-    }
-
-    private String[] texts() {
-        return parts.entrySet().stream()
-                .flatMap(part -> Stream.of(part.getKey(), part.getValue()))
-                .toArray(String[]::new);
+        var ours = parts.entrySet().iterator();
+        var theirs = other.parts.entrySet().iterator();
+        while (ours.hasNext() && theirs.hasNext()) {
+            var our = ours.next();
+            var their = theirs.next();
+            int side = our.getKey().compareTo(their.getKey());
+            if (side == 0) side = our.getValue().compareTo(their.getValue());
+            if (side != 0) return side;
+        }
+        return Integer.compare(parts.size(), other.parts.size());
     }
 }

@@ -1,17 +1,14 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.PersistentTreeMap;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /// What the cluster has in the object store, by partition. Immutable; unchanged topics are shared between images.
 public final class RemoteLogs {
@@ -19,26 +16,42 @@ public final class RemoteLogs {
     /// The [#recoveryIndex] of a cluster that is not recovering.
     public static final long NO_RECOVERY = -1;
 
-    static final RemoteLogs NONE =
-            new RemoteLogs(BucketMap.empty(), StoreClock.NONE, Set.of(), false, NO_RECOVERY, Set.of(), UndoImage.NONE);
+    private static final PersistentTreeMap<Integer, RemoteLog> NOT_TIERED = PersistentTreeMap.empty();
 
-    private final BucketMap<Uuid, Map<Integer, RemoteLog>> byTopic;
+    static final RemoteLogs NONE = new RemoteLogs(
+            new Logs(BucketMap.empty(), 0),
+            StoreClock.NONE,
+            PersistentTreeMap.empty(),
+            false,
+            NO_RECOVERY,
+            PersistentTreeMap.empty(),
+            UndoImage.NONE);
+
+    /// @param size the number of partitions in `byTopic`
+    private record Logs(BucketMap<Uuid, PersistentTreeMap<Integer, RemoteLog>> byTopic, int size) {
+
+        PersistentTreeMap<Integer, RemoteLog> ofTopic(Uuid topic) {
+            return byTopic.getOrDefault(topic, NOT_TIERED);
+        }
+    }
+
+    private final Logs logs;
     private final StoreClock clock;
-    private final Set<Uuid> followed;
+    private final PersistentTreeMap<Uuid, Boolean> followed;
     private final boolean isRestoring;
     private final long recoveryIndex;
-    private final Set<Uuid> awaitingBackup;
+    private final PersistentTreeMap<Uuid, Boolean> awaitingBackup;
     private final UndoImage undo;
 
     private RemoteLogs(
-            BucketMap<Uuid, Map<Integer, RemoteLog>> byTopic,
+            Logs logs,
             StoreClock clock,
-            Set<Uuid> followed,
+            PersistentTreeMap<Uuid, Boolean> followed,
             boolean isRestoring,
             long recoveryIndex,
-            Set<Uuid> awaitingBackup,
+            PersistentTreeMap<Uuid, Boolean> awaitingBackup,
             UndoImage undo) {
-        this.byTopic = byTopic;
+        this.logs = logs;
         this.clock = clock;
         this.followed = followed;
         this.isRestoring = isRestoring;
@@ -54,17 +67,19 @@ public final class RemoteLogs {
 
     /// The partitions that are or were tiered, by their number.
     public Map<Integer, RemoteLog> ofTopic(Uuid topic) {
-        return byTopic.getOrDefault(topic, Map.of());
+        return logs.ofTopic(topic);
     }
 
     /// The topics that are or were tiered.
     public Set<Uuid> topics() {
-        return byTopic.keySet();
+        return logs.byTopic().keySet();
     }
 
     /// Whether any partition has objects.
     public boolean hasObjects() {
-        return byTopic.values().stream().flatMap(logs -> logs.values().stream()).anyMatch(log -> log.objects() != null);
+        return logs.byTopic().values().stream()
+                .flatMap(ofTopic -> ofTopic.values().stream())
+                .anyMatch(log -> log.objects() != null);
     }
 
     public UndoImage undo() {
@@ -78,7 +93,7 @@ public final class RemoteLogs {
     /// The topics and views that a read-only cluster has from the backups of another one, in the order of their
     /// ids. Clients can only read them.
     public Set<Uuid> followed() {
-        return followed;
+        return followed.keySet();
     }
 
     /// Whether a restore has yet to bring back group offsets and schemas. Meanwhile no node joins, and no backup
@@ -101,36 +116,39 @@ public final class RemoteLogs {
     /// While [#isRecovering], the topics whose remote logs may be out of date, in the order of their ids. No
     /// leaders are elected for them. At any time, also the [ReservedTopics].
     public Set<Uuid> awaitingBackup() {
-        return awaitingBackup;
+        return awaitingBackup.keySet();
     }
 
     /// The partitions of existing topics whose [RemoteLog] differs from that in `earlier`.
     public List<PartitionId> changedSince(RemoteLogs earlier) {
         var changed = new ArrayList<PartitionId>();
-        byTopic.forEachNotIn(earlier.byTopic, (topic, logs) -> {
-            var before = earlier.ofTopic(topic);
-            logs.forEach((index, log) -> {
-                if (!log.equals(before.get(index))) changed.add(new PartitionId(topic, index));
-            });
+        logs.byTopic().forEachNotIn(earlier.logs.byTopic(), (topic, ofTopic) -> {
+            for (int index : ofTopic.changedKeys(earlier.logs.ofTopic(topic)))
+                if (ofTopic.containsKey(index)) changed.add(new PartitionId(topic, index));
         });
         return changed;
     }
 
-    /// Collects changes, and copies each map only once.
+    /// The topics and views that are [#followed] in only one of the two versions.
+    public List<Uuid> followedChangedSince(RemoteLogs earlier) {
+        return followed.changedKeys(earlier.followed);
+    }
+
+    int size() {
+        return logs.size() + followed.size() + awaitingBackup.size();
+    }
+
+    /// Collects changes, and copies each bucket only once.
     static final class Builder {
 
         private final RemoteLogs before;
-        private final Map<Uuid, Map<Integer, RemoteLog>> changed = new LinkedHashMap<>();
+        private final Map<Uuid, PersistentTreeMap<Integer, RemoteLog>> changed = new LinkedHashMap<>();
         private StoreClock clock;
         private UndoImage undo;
         private boolean isRestoring;
         private long recoveryIndex;
-
-        /// Null while it is unchanged.
-        private @Nullable Set<Uuid> awaitingBackup;
-
-        /// Null while it is unchanged.
-        private @Nullable Set<Uuid> followed;
+        private PersistentTreeMap<Uuid, Boolean> awaitingBackup;
+        private PersistentTreeMap<Uuid, Boolean> followed;
 
         Builder(RemoteLogs before) {
             this.before = before;
@@ -138,19 +156,22 @@ public final class RemoteLogs {
             this.undo = before.undo;
             this.isRestoring = before.isRestoring;
             this.recoveryIndex = before.recoveryIndex;
+            this.awaitingBackup = before.awaitingBackup;
+            this.followed = before.followed;
         }
 
         void set(PartitionId partition, RemoteLog log) {
-            changed.computeIfAbsent(partition.topicId(), topic -> new TreeMap<>(before.ofTopic(topic)))
-                    .put(partition.index(), log);
+            var topic = partition.topicId();
+            changed.put(
+                    topic,
+                    changed.getOrDefault(topic, before.logs.ofTopic(topic)).with(partition.index(), log));
         }
 
         void removeTopic(Uuid topic) {
             unlock(lock -> lock.topic().equals(topic));
-            if (changed.containsKey(topic) || before.byTopic.containsKey(topic)) changed.put(topic, new TreeMap<>());
-            if (followed != null || before.followed.contains(topic))
-                mutableFollowed().remove(topic);
-            if (awaitingBackup != null || before.awaitingBackup.contains(topic)) setAwaitingBackup(topic, false);
+            if (changed.containsKey(topic) || before.topics().contains(topic)) changed.put(topic, NOT_TIERED);
+            followed = followed.without(topic);
+            awaitingBackup = awaitingBackup.without(topic);
         }
 
         void add(TopicLock lock) {
@@ -169,12 +190,7 @@ public final class RemoteLogs {
         }
 
         void follow(Uuid topic) {
-            mutableFollowed().add(topic);
-        }
-
-        private Set<Uuid> mutableFollowed() {
-            if (followed == null) followed = new TreeSet<>(before.followed);
-            return followed;
+            followed = followed.with(topic, true);
         }
 
         void setRestoring(boolean value) {
@@ -186,32 +202,30 @@ public final class RemoteLogs {
         }
 
         void setAwaitingBackup(Uuid topic, boolean isAwaiting) {
-            if (awaitingBackup == null) awaitingBackup = new TreeSet<>(before.awaitingBackup);
-            if (isAwaiting) awaitingBackup.add(topic);
-            else awaitingBackup.remove(topic);
+            awaitingBackup = isAwaiting ? awaitingBackup.with(topic, true) : awaitingBackup.without(topic);
         }
 
         void setClock(StoreClock newClock) {
             clock = newClock;
         }
 
+        @SuppressWarnings("ReferenceEquality") // a map without a change is the same object
         RemoteLogs build() {
             if (changed.isEmpty()
-                    && followed == null
-                    && awaitingBackup == null
+                    && followed == before.followed
+                    && awaitingBackup == before.awaitingBackup
                     && recoveryIndex == before.recoveryIndex
                     && clock.equals(before.clock)
                     && undo.equals(before.undo)
                     && isRestoring == before.isRestoring) return before;
-            var topics = followed == null ? before.followed : Collections.unmodifiableSet(followed);
-            var awaiting = awaitingBackup == null ? before.awaitingBackup : Collections.unmodifiableSet(awaitingBackup);
-            return new RemoteLogs(buildLogs(), clock, topics, isRestoring, recoveryIndex, awaiting, undo);
+            return new RemoteLogs(buildLogs(), clock, followed, isRestoring, recoveryIndex, awaitingBackup, undo);
         }
 
-        private BucketMap<Uuid, Map<Integer, RemoteLog>> buildLogs() {
-            var built = new LinkedHashMap<>(changed);
-            built.replaceAll((_, logs) -> Collections.unmodifiableMap(logs));
-            return before.byTopic.with(built, Map::isEmpty);
+        private Logs buildLogs() {
+            int size = before.logs.size();
+            for (var topic : changed.entrySet())
+                size += topic.getValue().size() - before.ofTopic(topic.getKey()).size();
+            return new Logs(before.logs.byTopic().with(changed, Map::isEmpty), size);
         }
     }
 }

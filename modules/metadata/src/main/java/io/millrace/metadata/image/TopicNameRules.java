@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.PersistentTreeMap;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
@@ -57,11 +59,35 @@ public final class TopicNameRules {
 
     /// Whether the names differ only in `.` and `_`, which are the same in metric names.
     public static boolean collide(String first, String second) {
-        if (first.length() != second.length() || first.equals(second)) return false;
-        for (int i = 0; i < first.length(); i++) {
-            if (normalized(first.charAt(i)) != normalized(second.charAt(i))) return false;
+        return !first.equals(second) && compareNormalized(first, second) == 0;
+    }
+
+    /// Whether any name can [#collide] with this name.
+    public static boolean canCollide(String name) {
+        return name.indexOf('.') >= 0 || name.indexOf('_') >= 0;
+    }
+
+    /// An order in which names that [#collide] are equal.
+    public static int compareNormalized(String first, String second) {
+        for (int i = 0; i < Math.min(first.length(), second.length()); i++) {
+            int side = normalized(first.charAt(i)) - normalized(second.charAt(i));
+            if (side != 0) return side;
         }
-        return true;
+        return first.length() - second.length();
+    }
+
+    /// An empty map by name, in which names that [#collide] are neighbours.
+    static <V> PersistentTreeMap<String, V> emptyNameIndex() {
+        Comparator<String> normalized = TopicNameRules::compareNormalized;
+        return PersistentTreeMap.empty(normalized.thenComparing(Comparator.naturalOrder()));
+    }
+
+    /// A name in a map from [#emptyNameIndex] that collides with `name`.
+    static Optional<String> findCollision(PersistentTreeMap<String, ?> index, String name) {
+        return index.entries(other -> compareNormalized(other, name))
+                .map(entry -> entry.getKey())
+                .filter(other -> collide(name, other))
+                .findFirst();
     }
 
     private static char normalized(char c) {

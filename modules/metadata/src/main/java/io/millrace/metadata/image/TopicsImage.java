@@ -1,10 +1,10 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.PersistentTreeMap;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// The topics of an image by name and by id, their views, and the ids of recently deleted topics. Immutable.
@@ -13,75 +13,76 @@ import org.apache.kafka.common.Uuid;
 /// of each map.
 final class TopicsImage {
 
-    /// The number of deleted topic ids to keep. They tell a node that was down during the deletion which data to
-    /// delete.
-    static final int MAX_DELETED_IDS = 10_000;
-
     static final TopicsImage NONE = new TopicsImage(
-            BucketMap.empty(),
-            BucketMap.empty(),
+            new Indexes(BucketMap.empty(), BucketMap.empty(), TopicNameRules.emptyNameIndex()),
             new Totals(PartitionCounts.NONE, 0),
-            List.of(),
+            Tombstones.NONE,
             ViewsImage.NONE,
             Provenance.NONE);
+
+    /// @param collidable the names for which [TopicNameRules#canCollide] is true
+    private record Indexes(
+            BucketMap<Uuid, Topic> byId,
+            BucketMap<String, Topic> byName,
+            PersistentTreeMap<String, Boolean> collidable) {}
 
     /// What would otherwise take a look at every partition.
     ///
     /// @param hashSum see [ImageHash]
     record Totals(PartitionCounts counts, long hashSum) {}
 
-    private final BucketMap<Uuid, Topic> byId;
-    private final BucketMap<String, Topic> byName;
+    private final Indexes indexes;
     private final Totals totals;
 
-    private final List<Uuid> deletedIds;
+    private final Tombstones tombstones;
     private final ViewsImage views;
     private final Provenance provenance;
 
     private TopicsImage(
-            BucketMap<Uuid, Topic> byId,
-            BucketMap<String, Topic> byName,
-            Totals totals,
-            List<Uuid> deletedIds,
-            ViewsImage views,
-            Provenance provenance) {
-        this.byId = byId;
-        this.byName = byName;
+            Indexes indexes, Totals totals, Tombstones tombstones, ViewsImage views, Provenance provenance) {
+        this.indexes = indexes;
         this.totals = totals;
-        this.deletedIds = deletedIds;
+        this.tombstones = tombstones;
         this.views = views;
         this.provenance = provenance;
     }
 
     /// A copy with `changed` topics added or replaced by id, and `deleted` topics removed.
     ///
-    /// @param newDeletedIds the ids to add to [#deletedIds], oldest first; may include topics that this image does
+    /// @param newDeletedIds the ids to add to [#tombstones], oldest first; may include topics that this image does
     ///                      not contain
     TopicsImage with(Collection<Topic> changed, Collection<Topic> deleted, List<Uuid> newDeletedIds, Totals newTotals) {
         var ids = new LinkedHashMap<Uuid, Topic>();
         var names = new LinkedHashMap<String, Topic>();
+        var collidable = indexes.collidable();
+        for (var topic : deleted) collidable = collidable.without(topic.name());
         for (var topic : changed) {
+            if (TopicNameRules.canCollide(topic.name())) collidable = collidable.with(topic.name(), true);
             ids.put(topic.id(), topic);
             names.put(topic.name(), topic);
         }
-        var newById = byId.with(deleted.stream().map(Topic::id).toList(), ids);
-        var newByName = byName.with(deleted.stream().map(Topic::name).toList(), names);
-        return new TopicsImage(newById, newByName, newTotals, withDeletedIds(newDeletedIds), views, provenance);
+        var newById = indexes.byId().with(deleted.stream().map(Topic::id).toList(), ids);
+        var newByName = indexes.byName().with(deleted.stream().map(Topic::name).toList(), names);
+        var newTombstones = tombstones;
+        for (var id : newDeletedIds) newTombstones = newTombstones.with(id);
+        return new TopicsImage(
+                new Indexes(newById, newByName, collidable), newTotals, newTombstones, views, provenance);
     }
 
     /// A copy with other views and another provenance.
     TopicsImage with(ViewsImage newViews, Provenance newProvenance) {
-        return new TopicsImage(byId, byName, totals, deletedIds, newViews, newProvenance);
+        return new TopicsImage(indexes, totals, tombstones, newViews, newProvenance);
     }
 
     /// See [ClusterImage#sharing].
     TopicsImage sharing(TopicsImage other) {
-        return new TopicsImage(
-                byId.sharing(other.byId), byName.sharing(other.byName), totals, deletedIds, views, provenance);
+        var shared = new Indexes(
+                byId().sharing(other.byId()), indexes.byName().sharing(other.indexes.byName()), indexes.collidable());
+        return new TopicsImage(shared, totals, tombstones, views, provenance);
     }
 
     BucketMap<Uuid, Topic> byId() {
-        return byId;
+        return indexes.byId();
     }
 
     Totals totals() {
@@ -96,27 +97,24 @@ final class TopicsImage {
         return views;
     }
 
-    private List<Uuid> withDeletedIds(List<Uuid> newDeletedIds) {
-        if (newDeletedIds.isEmpty()) return deletedIds;
-        return Stream.concat(deletedIds.stream(), newDeletedIds.stream())
-                .skip(Math.max(0, deletedIds.size() + newDeletedIds.size() - MAX_DELETED_IDS))
-                .toList();
+    Tombstones tombstones() {
+        return tombstones;
     }
 
-    /// The ids of recently deleted topics, oldest first.
-    List<Uuid> deletedIds() {
-        return deletedIds;
+    /// See [ClusterImage#findCollision].
+    Optional<String> findCollision(String name) {
+        return TopicNameRules.findCollision(indexes.collidable(), name).or(() -> views.findCollision(name));
     }
 
     Optional<Topic> findByName(String name) {
-        return Optional.ofNullable(byName.get(name));
+        return Optional.ofNullable(indexes.byName().get(name));
     }
 
     Optional<Topic> findById(Uuid id) {
-        return Optional.ofNullable(byId.get(id));
+        return Optional.ofNullable(indexes.byId().get(id));
     }
 
     Collection<Topic> all() {
-        return byId.values();
+        return indexes.byId().values();
     }
 }

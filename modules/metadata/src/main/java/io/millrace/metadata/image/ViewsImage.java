@@ -1,44 +1,53 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.PersistentTreeMap;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/// The views of an image by name and by id. Immutable; a change copies the maps.
+/// The views of an image by name, by id and by source. Immutable.
 final class ViewsImage {
 
-    static final ViewsImage NONE = new ViewsImage(Map.of());
+    static final ViewsImage NONE =
+            new ViewsImage(PersistentTreeMap.empty(), TopicNameRules.emptyNameIndex(), SecondaryIndex.empty());
 
-    private final Map<Uuid, TopicView> byId;
-    private final Map<String, TopicView> byName = new LinkedHashMap<>();
+    private final PersistentTreeMap<Uuid, TopicView> byId;
+    private final PersistentTreeMap<String, TopicView> byName;
+    private final SecondaryIndex<Uuid> bySource;
 
-    private ViewsImage(Map<Uuid, TopicView> byId) {
-        this.byId = Collections.unmodifiableMap(byId);
-        for (var view : byId.values()) byName.put(view.name(), view);
+    private ViewsImage(
+            PersistentTreeMap<Uuid, TopicView> byId,
+            PersistentTreeMap<String, TopicView> byName,
+            SecondaryIndex<Uuid> bySource) {
+        this.byId = byId;
+        this.byName = byName;
+        this.bySource = bySource;
     }
 
+    /// @param view its name and its id are new
     ViewsImage with(TopicView view) {
-        var changed = new LinkedHashMap<>(byId);
-        changed.put(view.id(), view);
-        return new ViewsImage(changed);
+        return new ViewsImage(
+                byId.with(view.id(), view), byName.with(view.name(), view), bySource.with(view.source(), view.id()));
     }
 
-    ViewsImage without(Uuid id) {
-        var changed = new LinkedHashMap<>(byId);
-        changed.remove(id);
-        return new ViewsImage(changed);
+    ViewsImage without(TopicView view) {
+        return new ViewsImage(
+                byId.without(view.id()), byName.without(view.name()), bySource.without(view.source(), view.id()));
     }
 
-    /// Without the views of a topic.
-    ViewsImage withoutSource(Uuid topic) {
-        if (ofSource(topic).isEmpty()) return this;
-        var changed = new LinkedHashMap<>(byId);
-        changed.values().removeIf(view -> view.source().equals(topic));
-        return new ViewsImage(changed);
+    /// The views whose ids `other` does not have.
+    List<TopicView> missingIn(ViewsImage other) {
+        return byId.changedKeys(other.byId).stream()
+                .filter(id -> !other.byId.containsKey(id))
+                .map(id -> find(id).orElseThrow())
+                .toList();
+    }
+
+    /// See [ClusterImage#findCollision].
+    Optional<String> findCollision(String name) {
+        return TopicNameRules.findCollision(byName, name);
     }
 
     Optional<TopicView> find(String name) {
@@ -51,12 +60,13 @@ final class ViewsImage {
 
     List<TopicView> ofSource(Uuid topic) {
         if (byId.isEmpty()) return List.of();
-        return byId.values().stream()
-                .filter(view -> view.source().equals(topic))
+        return bySource.of(topic).stream()
+                .map(id -> find(id).orElseThrow())
+                .sorted(Comparator.comparing(TopicView::name))
                 .toList();
     }
 
     Collection<TopicView> all() {
-        return byId.values();
+        return byName.values();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.quota;
 
+import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.Topic;
@@ -24,13 +25,11 @@ public final class DiskQuota {
     private DiskQuota() {}
 
     /// The limits in bytes, by prefix.
-    ///
-    /// @param quotas all quotas of the cluster
-    public static SortedMap<String, Long> limits(Map<QuotaEntity, Map<String, Double>> quotas) {
+    public static SortedMap<String, Long> limits(AccessControlImage accessControl) {
         var limits = new TreeMap<String, Long>();
-        quotas.forEach((entity, ofEntity) -> {
-            var prefix = entity.parts().get(QuotaEntity.TOPIC_PREFIX);
-            var limit = ofEntity.get(NAME);
+        accessControl.quotasOfType(QuotaEntity.TOPIC_PREFIX).forEach(quota -> {
+            var prefix = quota.getKey().parts().get(QuotaEntity.TOPIC_PREFIX);
+            var limit = quota.getValue().get(NAME);
             if (prefix != null && limit != null) limits.put(prefix, limit.longValue());
         });
         return limits;

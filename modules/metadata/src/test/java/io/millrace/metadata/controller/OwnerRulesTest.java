@@ -68,6 +68,14 @@ class OwnerRulesTest {
     }
 
     @Test
+    void namesWithSpacesAndBackslashesFindTheirObjects() {
+        var quota = QuotaEntity.ofClient("CN=a b\\", " ");
+        assertGoes(OwnedObject.quota(quota.parts()), new QuotaSet(quota, "q", 1), new QuotaUnset(quota, "q"));
+        var acl = new Acl(ACL.resources(), "User:CN=a \\ b\\", "*", Operation.READ, Acl.Permission.DENY);
+        assertGoes(OwnedObject.acl(acl), new AclAdded(ID, acl), new AclRemoved(ID));
+    }
+
+    @Test
     void onlySettingsThatExistHaveAnOwner() {
         var topic = ConfigResource.topic("orders");
         apply(new ConfigSet(topic, "a", "1"), new ConfigSet(topic, "b", "1"));

@@ -124,7 +124,7 @@ class QuotaRulesTest {
         assertEquals(List.of(new AlteredQuotas(ACME, Errors.NONE, null)), alter(false, change(ACME, DISK, 5e10)));
         assertEquals(
                 Map.of("acme.", 50_000_000_000L),
-                DiskQuota.limits(cluster.image().accessControl().quotas()));
+                DiskQuota.limits(cluster.image().accessControl()));
     }
 
     @Test

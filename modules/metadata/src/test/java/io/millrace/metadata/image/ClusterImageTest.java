@@ -18,6 +18,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -143,7 +144,7 @@ class ClusterImageTest {
         assertTrue(again.wasDeleted(BILLS), "a snapshot knows");
         assertEquals(image.hash(), again.hash());
 
-        for (int i = 0; i < TopicsImage.MAX_DELETED_IDS; i++) {
+        for (int i = 0; i < Tombstones.MAX_SIZE; i++) {
             var id = new Uuid(77, i);
             image = image.after(List.of(new TopicCreated(id, "brief"), new TopicDeleted(id)), 9 + i);
         }
@@ -260,5 +261,20 @@ class ClusterImageTest {
 
         assertEquals(states.size(), Set.copyOf(hashes).size());
         assertEquals(858037515502081485L, hashes.getLast(), "nodes of different releases compare this hash");
+    }
+
+    @Test
+    void aNameCollidesWithATopicOrAViewUntilItsDeletion() {
+        var id = new Uuid(5, 1);
+        var view = new TopicView("a_v", new Uuid(5, 2), id, TopicViewTest.filter("a = 'b'"));
+        var image = ClusterImage.EMPTY.after(
+                List.of(new TopicCreated(id, "a.b_c"), new MetadataRecord.ViewCreated(view)), 1);
+        assertEquals(Optional.of("a.b_c"), image.findCollision("a_b.c"));
+        assertEquals(Optional.of("a_v"), image.findCollision("a.v"));
+        assertEquals(Optional.empty(), image.findCollision("a.b_c"));
+
+        var later = image.after(List.of(new TopicDeleted(id)), 2);
+        assertEquals(Optional.empty(), later.findCollision("a_b.c"));
+        assertEquals(Optional.empty(), later.findCollision("a.v"));
     }
 }

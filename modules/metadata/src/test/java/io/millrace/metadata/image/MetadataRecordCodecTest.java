@@ -344,6 +344,15 @@ class MetadataRecordCodecTest {
     }
 
     @Test
+    void aReplacementCharacterIsReadButInvalidUtf8IsNot() {
+        var records = List.<MetadataRecord>of(new ClusterCreated("\ufffd"));
+        byte[] bytes = MetadataRecordCodec.encode(records);
+        assertEquals(records, MetadataRecordCodec.decode(ByteBuffer.wrap(bytes)));
+        bytes[bytes.length - 1] = 'x';
+        assertThrows(UnreadableRecordException.class, () -> MetadataRecordCodec.decode(ByteBuffer.wrap(bytes)));
+    }
+
+    @Test
     void anUnpairedSurrogateCannotBeEncoded() {
         assertThrows(
                 IllegalArgumentException.class,

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TopicPrefixesTest {
 
-    private final TopicPrefixes prefixes = new TopicPrefixes(List.of("b", "acme.test.", "acme.", "zzzz."));
+    private final TopicPrefixes prefixes = TopicPrefixes.copyOf(List.of("b", "acme.test.", "acme.", "zzzz."));
 
     @Test
     void theShortestPrefixComesFirst() {

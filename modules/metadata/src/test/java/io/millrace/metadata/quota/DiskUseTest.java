@@ -27,7 +27,7 @@ class DiskUseTest {
     private static final Uuid ORDERS = new Uuid(1, 1);
     private static final Uuid TEST_ORDERS = new Uuid(1, 2);
     private static final Uuid OTHER = new Uuid(1, 3);
-    private static final TopicPrefixes PREFIXES = new TopicPrefixes(List.of("acme.", "acme.test.", "empty."));
+    private static final TopicPrefixes PREFIXES = TopicPrefixes.copyOf(List.of("acme.", "acme.test.", "empty."));
 
     private final ClusterImage image = image();
 

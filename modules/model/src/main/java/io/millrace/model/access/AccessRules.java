@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Decides what clients may do, as Kafka's StandardAuthorizer does: super users may do everything, then ACLs that
 /// deny count before those that allow, and what no ACL allows is denied.
@@ -48,9 +47,8 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
         var relevant = new TreeSet<String>();
         for (var group : client.groups()) {
             var principal = Client.principalOf(group);
-            if (superUsers.contains(group)
-                    || principal.equals(Client.UNKNOWN_GROUPS)
-                    || !acls.ofUserGroup(principal).isEmpty()) relevant.add(group);
+            if (superUsers.contains(group) || principal.equals(Client.UNKNOWN_GROUPS) || acls.hasUserGroup(principal))
+                relevant.add(group);
         }
         return new Client(client.principal(), client.host(), relevant);
     }
@@ -73,12 +71,16 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
 
     /// Whether `client` may do `operation` with every resource of this type, whatever its name.
     public boolean isAllowedForAll(AclSet acls, Client client, Operation operation, ResourceType type) {
+        if (isSuperUser(client)) return true;
+        var ofOtherNames = decide(acls, client, operation, type, UNUSED_NAME);
+        if (!ofOtherNames.isAllowed()) return false;
+        if (ofOtherNames instanceof ByAcl(var acl) && acl.resources().isForAll())
+            return !acls.deniesAny(client, operation, type);
         // Names with the same ACLs have the same decision, so one name for each pattern stands for all.
         var names = acls.ofType(type).stream()
                 .map(Acl::resources)
                 .map(pattern -> pattern.isPrefix() ? pattern.name() + UNUSED_NAME : pattern.name());
-        return Stream.concat(Stream.of(UNUSED_NAME), names)
-                .distinct()
+        return names.distinct()
                 .allMatch(name -> decide(acls, client, operation, type, name).isAllowed());
     }
 
@@ -87,12 +89,10 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
         if (isSuperUser(client)) return true;
         var allowed = new ArrayList<ResourcePattern>();
         var denied = new ArrayList<ResourcePattern>();
-        for (var acl : acls.ofType(type))
-            if (acl.appliesTo(client, operation)) (acl.isAllowing() ? allowed : denied).add(acl.resources());
+        for (var acl : acls.applyingTo(client, operation, type))
+            (acl.isAllowing() ? allowed : denied).add(acl.resources());
         if (denied.stream().anyMatch(ResourcePattern::isForAll)) return false;
-        boolean allHaveAcls =
-                acls.ofType(type).stream().anyMatch(acl -> acl.resources().isForAll());
-        if (isOpenWithoutAcl(type) && !allHaveAcls) return true;
+        if (isOpenWithoutAcl(type) && !acls.hasAclForAll(type)) return true;
         return allowed.stream().anyMatch(pattern -> denied.stream().noneMatch(other -> other.covers(pattern)));
     }
 }

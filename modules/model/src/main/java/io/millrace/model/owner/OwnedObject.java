@@ -1,6 +1,8 @@
 package io.millrace.model.owner;
 
 import io.millrace.model.access.Acl;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
@@ -67,6 +69,23 @@ public record OwnedObject(Kind kind, String name) implements Comparable<OwnedObj
     /// The topic whose ACLs hold for a subject, in every context.
     public static String topicOfSubject(String subject) {
         return subject.replaceFirst("^:\\.[^:]*:", "").replaceFirst("(?<=.)-(key|value)$", "");
+    }
+
+    /// The words in the name of an ACL or a quota, without their escapes.
+    public List<String> words() {
+        var words = new ArrayList<String>();
+        var word = new StringBuilder();
+        boolean isEscaped = false;
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (!isEscaped && c == ' ') {
+                words.add(word.toString());
+                word.setLength(0);
+            } else if (isEscaped || c != '\\') word.append(c);
+            isEscaped = !isEscaped && c == '\\';
+        }
+        words.add(word.toString());
+        return words;
     }
 
     private static String word(String text) {

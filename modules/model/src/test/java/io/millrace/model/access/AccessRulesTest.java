@@ -9,9 +9,8 @@ import io.millrace.model.access.AccessDecision.NoAclForResource;
 import io.millrace.model.access.AccessDecision.NoMatchingAcl;
 import io.millrace.model.access.AccessDecision.SuperUser;
 import io.millrace.model.access.Acl.Permission;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Set;
-import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class AccessRulesTest {
@@ -32,9 +31,7 @@ class AccessRulesTest {
     }
 
     private static AclSet acls(Acl... all) {
-        var byId = new LinkedHashMap<Uuid, Acl>();
-        for (var acl : all) byId.put(new Uuid(1, byId.size()), acl);
-        return new AclSet(byId);
+        return AclSet.of(List.of(all));
     }
 
     private static AccessDecision decide(Operation operation, String topic, Acl... acls) {

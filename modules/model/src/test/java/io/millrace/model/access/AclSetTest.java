@@ -9,6 +9,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,53 @@ class AclSetTest {
         assertEquals(Optional.empty(), AclSet.of(acls).tenantPrefix("User:other"));
     }
 
+    @Test
+    void aRemovalLeavesTheOtherPrefixesOfItsLength() {
+        var first = everything(ResourceType.TOPIC, "aa");
+        var second = everything(ResourceType.TOPIC, "bb");
+        var acls = AclSet.EMPTY
+                .with(new Uuid(1, 1), first)
+                .with(new Uuid(1, 2), second)
+                .without(new Uuid(1, 1));
+        assertEquals(List.of(), acls.matching(ResourceType.TOPIC, "aax"));
+        assertEquals(List.of(second), acls.matching(ResourceType.TOPIC, "bbx"));
+        assertEquals(List.of(new Uuid(1, 2)), acls.idsOf(second));
+    }
+
+    /// The questions about all resources read only the ACLs of the client, and a decision only the ACLs of a name.
+    @Test
+    void questionsAboutAllResourcesAgreeWithTheDecisions() {
+        var random = new Random(1);
+        var principals = List.of("User:ann", "User:bob", Acl.ANYONE, "Group:a", "Group:b");
+        var groups = List.of("Group:a", Client.denyOnly("Group:a"), Client.denyOnly(Client.UNKNOWN_GROUPS));
+        var probes = NAMES.stream().flatMap(name -> Stream.of(name, name + "!")).toList();
+        for (int round = 0; round < 2_000; round++) {
+            var all = new ArrayList<Acl>();
+            for (int i = random.nextInt(4); i > 0; i--) {
+                var name = NAMES.get(random.nextInt(NAMES.size()));
+                all.add(new Acl(
+                        new ResourcePattern(ResourceType.TOPIC, name, random.nextInt(4) == 0),
+                        principals.get(random.nextInt(principals.size())),
+                        Acl.ANY_HOST,
+                        Operation.READ,
+                        random.nextInt(3) == 0 ? Permission.DENY : Permission.ALLOW));
+            }
+            var acls = AclSet.of(all);
+            var rules = new AccessRules(Set.of(), random.nextBoolean());
+            var client = new Client("User:ann", "", Set.of(groups.get(random.nextInt(groups.size()))));
+            assertEquals(
+                    Stream.concat(probes.stream(), Stream.of("x"))
+                            .allMatch(name -> rules.decide(acls, client, Operation.READ, ResourceType.TOPIC, name)
+                                    .isAllowed()),
+                    rules.isAllowedForAll(acls, client, Operation.READ, ResourceType.TOPIC),
+                    all + " " + client);
+            assertEquals(
+                    all.stream().anyMatch(acl -> !acl.isAllowing() && acl.appliesTo(client, Operation.READ)),
+                    acls.deniesAny(client, Operation.READ, ResourceType.TOPIC),
+                    all + " " + client);
+        }
+    }
+
     /// The index is only faster.
     @Test
     void aFilterSelectsWhatItMatches() {
@@ -49,7 +99,7 @@ class AclSetTest {
                                     Acl.ANY_HOST,
                                     Operation.READ,
                                     Permission.ALLOW));
-        var acls = new AclSet(byId);
+        var acls = AclSet.of(byId.values());
         for (var names : Names.values())
             for (var type : new @Nullable ResourceType[] {null, ResourceType.TOPIC, ResourceType.CLUSTER})
                 for (var name : new @Nullable String[] {null, "*", "orders", "orders-us", "x"}) {

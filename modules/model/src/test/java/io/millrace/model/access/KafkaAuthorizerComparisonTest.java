@@ -78,7 +78,7 @@ class KafkaAuthorizerComparisonTest {
             for (int j = 0; j < DECISIONS; j++) {
                 var client = new Client(any(List.of("User:anna", "User:bill", "User:admin")), any(HOSTS.subList(0, 2)));
                 var operation = any(List.of(Operation.values()).subList(1, Operation.values().length));
-                compare(new AclSet(acls), rules, kafka, client, operation);
+                compare(AclSet.of(acls.values()), rules, kafka, client, operation);
             }
         }
     }

@@ -4,6 +4,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.PersistentTreeMap;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.NodeConfig;
@@ -29,13 +30,13 @@ public final class AddressQuotas {
     /// @param settings the settings of this node as of an image
     public static void apply(
             Quorum quorum, Function<ClusterImage, ConfigValues> settings, ConnectionRates rates, Loop loop) {
-        loop.execute(() -> applyAfter(-1, Map.of(), quorum, settings, rates, loop));
+        loop.execute(() -> applyAfter(-1, PersistentTreeMap.empty(), quorum, settings, rates, loop));
     }
 
     /// @param applied the quotas of the image at `index`
     private static void applyAfter(
             long index,
-            Map<QuotaEntity, Map<String, Double>> applied,
+            PersistentTreeMap<QuotaEntity, Map<String, Double>> applied,
             Quorum quorum,
             Function<ClusterImage, ConfigValues> settings,
             ConnectionRates rates,
@@ -44,7 +45,8 @@ public final class AddressQuotas {
             var quotas = image.accessControl().quotas();
             try {
                 rates.setTotal(NodeConfig.maxConnectionRate(settings.apply(image)));
-                if (!quotas.equals(applied)) rates.setLimits(limits(image));
+                if (quotas.changedKeys(applied).stream()
+                        .anyMatch(entity -> entity.parts().containsKey(QuotaEntity.IP))) rates.setLimits(limits(image));
             } finally {
                 applyAfter(image.index(), quotas, quorum, settings, rates, loop); // also after a failure
             }
@@ -54,7 +56,7 @@ public final class AddressQuotas {
     static ConnectionRates.Limits limits(ClusterImage image) {
         var byAddress = new HashMap<InetAddress, Double>();
         double otherwise = 0;
-        for (var quota : image.accessControl().quotas().entrySet()) {
+        for (var quota : image.accessControl().quotasOfType(QuotaEntity.IP).toList()) {
             var address = quota.getKey().parts().get(QuotaEntity.IP);
             var limit = quota.getValue().get(LIMIT);
             if (address == null || limit == null) continue;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// batches stay. Thread-safe.
 public final class DecompressionLimit implements IntSupplier {
 
-    private record Limit(long imageIndex, int bytes) {}
+    private record Limit(ClusterImage image, int bytes) {}
 
     private final EffectiveConfig configs;
     private final Supplier<ClusterImage> images;
@@ -24,21 +24,22 @@ public final class DecompressionLimit implements IntSupplier {
     public DecompressionLimit(int startupBytes, EffectiveConfig configs, Supplier<ClusterImage> images) {
         this.configs = configs;
         this.images = images;
-        this.latest = new Limit(-1, startupBytes);
+        this.latest = new Limit(ClusterImage.EMPTY, startupBytes);
     }
 
     @Override
     public int getAsInt() {
         var image = images.get();
         var known = latest;
-        if (known.imageIndex() == image.index()) return known.bytes();
+        if (known.image().index() == image.index()) return known.bytes();
         var key = TopicSettings.MAX_DECOMPRESSED_BYTES;
         int bytes = Math.max(known.bytes(), configs.serverValues(image).get(key));
-        for (var topic : image.topics()) {
-            var text = image.config(ConfigResource.topic(topic.name())).get(key.name());
+        for (var resource : image.configsChangedSince(known.image())) {
+            if (resource.kind() != ConfigResource.Kind.TOPIC) continue;
+            var text = image.config(resource).get(key.name());
             if (text != null) bytes = Math.max(bytes, key.parse(text));
         }
-        latest = new Limit(image.index(), bytes);
+        latest = new Limit(image, bytes);
         return bytes;
     }
 }

@@ -85,8 +85,7 @@ public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersL
     public static Administrator createIfNecessary(
             Path dataDir, ClusterKeyFile keyFile, Endpoint address, boolean areUsersLimited, Quorum quorum, Loop loop)
             throws StartupException, InterruptedException {
-        boolean exists = quorum.image().accessControl().scramCredentials().keySet().stream()
-                .anyMatch(user -> user.name().equals(NAME));
+        boolean exists = !quorum.image().accessControl().passwordsOfUser(NAME).isEmpty();
         var authority = CertificateAuthority.ofCluster(keyFile.key().token());
         if (!isMissing(dataDir, keyFile.isFirstNode(), exists)) {
             var existing = new Administrator(dataDir, find(dataDir, keyFile.isFirstNode()), areUsersLimited);

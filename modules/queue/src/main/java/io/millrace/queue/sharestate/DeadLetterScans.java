@@ -75,10 +75,14 @@ public final class DeadLetterScans {
     private Collection<ConfigResource> changedSince(ClusterImage before) {
         var image = shard.image();
         var delta = image.deltaSince(before);
-        if (delta.levelChanged()
-                || !image.links().equals(before.links())
-                || !image.provenance().equals(before.provenance())) return image.configuredResources();
+        if (delta.levelChanged()) return image.configuredResources();
         var changed = new ArrayList<>(delta.configs());
+        var ids = new ArrayList<>(
+                image.links().mirrors().changedKeys(before.links().mirrors()));
+        ids.addAll(image.provenance()
+                .deadLetterTopics()
+                .changedKeys(before.provenance().deadLetterTopics()));
+        for (var id : ids) image.topic(id).ifPresent(topic -> changed.add(ConfigResource.topic(topic.name())));
         delta.changed()
                 .forEach(topic -> changed.add(ConfigResource.topic(topic.now().name())));
         delta.created().forEach(topic -> changed.add(ConfigResource.topic(topic.name())));
