@@ -4,6 +4,8 @@ import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -77,6 +79,21 @@ public final class PersistentTreeMap<K, V> extends AbstractMap<K, V> {
         return withRoot(insert(root, key, value));
     }
 
+    /// A version with all these entries; of several for one key, the last counts. Much faster than [#with] for each
+    /// entry, since it copies no node twice.
+    public PersistentTreeMap<K, V> withAll(Collection<Entry<K, V>> entries) {
+        if (entries.isEmpty()) return this;
+        var sorted = new ArrayList<>(entries);
+        sorted.sort(Entry.comparingByKey(order));
+        var distinct = new ArrayList<Entry<K, V>>(sorted.size());
+        for (var entry : sorted) {
+            if (!distinct.isEmpty() && order.compare(distinct.getLast().getKey(), entry.getKey()) == 0)
+                distinct.removeLast();
+            distinct.add(entry);
+        }
+        return withRoot(insertAll(root, distinct, 0, distinct.size()));
+    }
+
     /// A version without `key`; this map if it lacks the key.
     public PersistentTreeMap<K, V> without(K key) {
         return withRoot(delete(root, key));
@@ -94,6 +111,37 @@ public final class PersistentTreeMap<K, V> extends AbstractMap<K, V> {
         return value == node.value ? node : new Node<>(node.key, value, node.left, node.right);
     }
 
+    private @Nullable Node<K, V> insertAll(@Nullable Node<K, V> node, List<Entry<K, V>> sorted, int first, int end) {
+        if (first == end) return node;
+        if (node == null) {
+            int middle = (first + end) >>> 1;
+            var entry = sorted.get(middle);
+            return new Node<>(
+                    entry.getKey(),
+                    entry.getValue(),
+                    insertAll(null, sorted, first, middle),
+                    insertAll(null, sorted, middle + 1, end));
+        }
+        int found = Collections.binarySearch(
+                sorted.subList(first, end), Map.entry(node.key, node.value), Entry.comparingByKey(order));
+        int leftEnd = first + (found < 0 ? -found - 1 : found);
+        var top =
+                found < 0 ? node : new Node<K, V>(node.key, sorted.get(leftEnd).getValue(), null, null);
+        return joined(
+                top,
+                insertAll(node.left, sorted, first, leftEnd),
+                insertAll(node.right, sorted, found < 0 ? leftEnd : leftEnd + 1, end));
+    }
+
+    /// The entry of `top` between two subtrees of any sizes.
+    private static <K, V> Node<K, V> joined(Node<K, V> top, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
+        if (right != null && weight(right) > MAX_WEIGHT_RATIO * weight(left))
+            return balanced(right, joined(top, left, right.left), right.right);
+        if (left != null && weight(left) > MAX_WEIGHT_RATIO * weight(right))
+            return balanced(left, left.left, joined(top, left.right, right));
+        return top.above(left, right);
+    }
+
     private @Nullable Node<K, V> delete(@Nullable Node<K, V> node, K key) {
         if (node == null) return null;
         int side = order.compare(key, node.key);
@@ -105,7 +153,7 @@ public final class PersistentTreeMap<K, V> extends AbstractMap<K, V> {
         return balanced(next, node.left, delete(node.right, next.key));
     }
 
-    /// The entry of `top` between two subtrees that were in balance before one key was added or removed.
+    /// The entry of `top` between two subtrees that are nearly in balance.
     private static <K, V> Node<K, V> balanced(Node<K, V> top, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
         if (right != null && weight(right) > MAX_WEIGHT_RATIO * weight(left)) {
             var inner = right.left;

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PersistentTreeMapTest {
@@ -33,6 +35,13 @@ class PersistentTreeMapTest {
             var expected = new TreeMap<>(copies.getLast());
             if (isRemoval) expected.remove(key);
             else expected.put(key, value);
+            if (step % 50 == 0) {
+                var batch = Stream.generate(() -> Map.entry(random.nextInt(key + 1), random.nextInt(3)))
+                        .limit(random.nextInt(40))
+                        .toList();
+                map = map.withAll(batch);
+                batch.forEach(entry -> expected.put(entry.getKey(), entry.getValue()));
+            }
             versions.add(map);
             copies.add(expected);
 
@@ -66,7 +75,11 @@ class PersistentTreeMapTest {
             comparisons.incrementAndGet();
             return first.compareTo(second);
         });
-        for (int i = 0; i < 10_000; i++) map = map.with(i, "old").with(-i, "old");
+        for (int i = 0; i < 10_000; i++) map = map.with(i, "old");
+        for (int first = 0; first < 10_000; first += 50)
+            map = map.withAll(IntStream.range(first, first + 50)
+                    .mapToObj(i -> Map.entry(-i, "old"))
+                    .toList());
         for (int i = 0; i < 5_000; i++) map = map.without(i);
 
         for (int key : List.of(-9_999, -1, 5_000, 9_999)) {

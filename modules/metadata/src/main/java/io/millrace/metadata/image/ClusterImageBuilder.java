@@ -66,7 +66,7 @@ final class ClusterImageBuilder {
     private final PartitionCounts.Builder counts;
     private long hashSum;
     private ClusterProperties properties;
-    private AccessControlImage accessControl;
+    private final AccessControlBuilder accessControl;
     private ViewsImage views;
     private Provenance provenance;
     private final RemoteLogs.Builder remoteLogs;
@@ -105,7 +105,7 @@ final class ClusterImageBuilder {
         this.counts = new PartitionCounts.Builder(before.partitionCounts());
         this.hashSum = before.topicsImage().totals().hashSum();
         this.properties = before.properties();
-        this.accessControl = before.accessControl();
+        this.accessControl = new AccessControlBuilder(before.accessControl());
         this.views = before.topicsImage().views();
         this.provenance = before.provenance();
         this.remoteLogs = new RemoteLogs.Builder(before.remoteLogs());
@@ -212,38 +212,35 @@ final class ClusterImageBuilder {
                 owners.onConfigUnset(resource, name);
             }
             case MetadataRecord.OwnerSet(var object, var ownership) -> owners.set(object, ownership);
-            case QuotaSet(var entity, var name, double limit) ->
-                changeQuotas(entity, limits -> limits.put(name, limit));
+            case QuotaSet limit -> accessControl.setQuota(limit);
             case QuotaUnset(var entity, var name) -> {
-                changeQuotas(entity, limits -> limits.remove(name));
-                owners.onQuotaUnset(entity, name, accessControl);
+                accessControl.unsetQuota(entity, name);
+                owners.onQuotaUnset(entity, name, accessControl.build());
             }
             case DiskQuotaExceeded(var prefix, boolean isExceeded) ->
-                accessControl =
-                        accessControl.with(accessControl.exceededDiskQuotas().with(prefix, isExceeded));
-            case ScramSet(var user, var credential) ->
-                accessControl = accessControl.withScramCredentials(
-                        accessControl.scramCredentials().with(user, credential));
+                accessControl.change(
+                        access -> access.with(access.exceededDiskQuotas().with(prefix, isExceeded)));
+            case ScramSet(var user, var credential) -> accessControl.setCredential(user, credential);
             case ScramUnset(var user) -> {
-                accessControl = accessControl.withScramCredentials(
-                        accessControl.scramCredentials().without(user));
-                owners.onScramUnset(user.name(), accessControl);
+                accessControl.change(access ->
+                        access.withScramCredentials(access.scramCredentials().without(user)));
+                owners.onScramUnset(user.name(), accessControl.build());
             }
             case AclAdded(var id, var acl) ->
-                accessControl = accessControl.with(accessControl.acls().with(id, acl));
+                accessControl.change(access -> access.with(access.acls().with(id, acl)));
             case AclRemoved(var id) -> {
-                var acl = accessControl.acls().byId().get(id);
+                var acl = accessControl.build().acls().byId().get(id);
                 if (acl != null) owners.remove(OwnedObject.acl(acl));
-                accessControl = accessControl.with(accessControl.acls().without(id));
+                accessControl.change(access -> access.with(access.acls().without(id)));
             }
             case DelegationTokenSet(var token) ->
-                accessControl = accessControl.with(accessControl.tokens().with(token));
+                accessControl.change(access -> access.with(access.tokens().with(token)));
             case DelegationTokenRemoved(var id) ->
-                accessControl = accessControl.with(accessControl.tokens().without(id));
+                accessControl.change(access -> access.with(access.tokens().without(id)));
             case MetadataRecord.SessionRevoked(var id, long expiryMs) ->
-                accessControl = accessControl.with(accessControl.revocations().with(id, expiryMs));
+                accessControl.change(access -> access.with(access.revocations().with(id, expiryMs)));
             case MetadataRecord.SessionExpired(var id) ->
-                accessControl = accessControl.with(accessControl.revocations().without(id));
+                accessControl.change(access -> access.with(access.revocations().without(id)));
             case ProducerIdsAllocated allocated -> {
                 long end = allocated.end();
                 check(end > properties.nextProducerId(), "producer ids up to " + end + " were already allocated");
@@ -295,7 +292,7 @@ final class ClusterImageBuilder {
                 nodes == null ? before.nodeMap() : Collections.unmodifiableMap(nodes),
                 buildTopics(),
                 before.configMaps().with(changedConfigs, Map::isEmpty),
-                accessControl,
+                accessControl.build(),
                 remoteLogs.build(),
                 links,
                 owners.build());
@@ -401,14 +398,6 @@ final class ClusterImageBuilder {
         changedConfigs.put(resource, Map.of());
     }
 
-    /// Removes an entity without limits: a snapshot would not contain it, so the image must not either.
-    private void changeQuotas(QuotaEntity entity, Consumer<Map<String, Double>> change) {
-        var quotas = accessControl.quotas();
-        var limits = changedCopy(quotas.getOrDefault(entity, Map.of()), change);
-        accessControl =
-                accessControl.withQuotas(limits.isEmpty() ? quotas.without(entity) : quotas.with(entity, limits));
-    }
-
     private Map<Integer, Node> mutableNodes() {
         if (nodes == null) nodes = new LinkedHashMap<>(before.nodeMap());
         return nodes;
@@ -417,8 +406,7 @@ final class ClusterImageBuilder {
     private static <K, V> Map<K, V> changedCopy(Map<K, V> map, Consumer<Map<K, V>> change) {
         var copy = new LinkedHashMap<>(map);
         change.accept(copy);
-        // a single entry has no order to keep, and takes a tenth of the memory in this form
-        return copy.size() == 1 ? Map.copyOf(copy) : Collections.unmodifiableMap(copy);
+        return Collections.unmodifiableMap(copy);
     }
 
     private static void check(boolean condition, String message) {

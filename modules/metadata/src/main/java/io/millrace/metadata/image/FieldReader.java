@@ -98,6 +98,11 @@ public final class FieldReader {
         }
     }
 
+    /// A text with few values, such as the name of a mechanism. All objects that have it share its memory.
+    String keyword() {
+        return text().intern();
+    }
+
     public <T> T choice(List<T> values) {
         int position = unsignedByte();
         if (position >= values.size())

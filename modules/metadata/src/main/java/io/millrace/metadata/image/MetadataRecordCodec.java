@@ -395,7 +395,7 @@ public final class MetadataRecordCodec {
             case 6 -> new TopicDeleted(in.uuid());
             case 7 -> new ConfigSet(ValueCodecs.resource(in), in.text(), in.text());
             case 8 -> new ConfigUnset(ValueCodecs.resource(in), in.text());
-            case 9 -> new QuotaSet(ValueCodecs.quotaEntity(in), in.text(), in.doubleNumber());
+            case 9 -> new QuotaSet(ValueCodecs.quotaEntity(in), in.keyword(), in.doubleNumber());
             case 10 -> new QuotaUnset(ValueCodecs.quotaEntity(in), in.text());
             case 11 -> new ScramSet(ValueCodecs.scramUser(in), ValueCodecs.scramCredential(in));
             case 12 -> new ScramUnset(ValueCodecs.scramUser(in));

@@ -44,6 +44,11 @@ public record QuotaEntity(SortedMap<String, String> parts) implements Comparable
     /// Compares part by part, type before name, so that only equal entities are the same key of a sorted map.
     @Override
     public int compareTo(QuotaEntity other) {
+        if (parts.size() == 1 && other.parts.size() == 1) { // the usual case takes no iterators
+            var type = parts.firstKey();
+            var otherName = other.parts.get(type);
+            if (otherName != null) return parts.getOrDefault(type, DEFAULT).compareTo(otherName);
+        }
         var ours = parts.entrySet().iterator();
         var theirs = other.parts.entrySet().iterator();
         while (ours.hasNext() && theirs.hasNext()) {

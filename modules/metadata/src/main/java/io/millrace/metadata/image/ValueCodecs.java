@@ -165,7 +165,7 @@ public final class ValueCodecs {
     }
 
     public static ScramUser scramUser(FieldReader in) {
-        return new ScramUser(in.text(), in.text());
+        return new ScramUser(in.text(), in.keyword());
     }
 
     public static void write(ScramCredential credential, FieldWriter out) {
@@ -208,7 +208,7 @@ public final class ValueCodecs {
     public static QuotaEntity quotaEntity(FieldReader in) {
         var parts = new TreeMap<String, String>();
         int count = in.count();
-        for (int i = 0; i < count; i++) parts.put(in.text(), in.text());
+        for (int i = 0; i < count; i++) parts.put(in.keyword(), in.text());
         return new QuotaEntity(parts);
     }
 

@@ -1,0 +1,76 @@
+package io.millrace.metadata.image;
+
+import io.millrace.model.PersistentTreeMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/// Builds the access control of the next image. Credentials and quotas can be hundreds of thousands at a start, so
+/// it collects them, and adds them together.
+final class AccessControlBuilder {
+
+    private static final PersistentTreeMap<String, Double> NO_LIMITS = PersistentTreeMap.empty();
+
+    /// Without the collected changes.
+    private AccessControlImage built;
+
+    private final List<Map.Entry<ScramUser, ScramCredential>> credentials = new ArrayList<>();
+    private final List<MetadataRecord.QuotaSet> limits = new ArrayList<>();
+
+    AccessControlBuilder(AccessControlImage before) {
+        this.built = before;
+    }
+
+    void setCredential(ScramUser user, ScramCredential credential) {
+        credentials.add(Map.entry(user, credential));
+    }
+
+    void setQuota(MetadataRecord.QuotaSet limit) {
+        limits.add(limit);
+    }
+
+    /// Removes an entity without limits: a snapshot would not contain it, so the image must not either.
+    void unsetQuota(QuotaEntity entity, String name) {
+        var quotas = build().quotas();
+        var rest = limitsOf(entity).without(name);
+        built = built.withQuotas(rest.isEmpty() ? quotas.without(entity) : quotas.with(entity, rest));
+    }
+
+    /// Any other change, after the changes so far.
+    void change(UnaryOperator<AccessControlImage> change) {
+        built = change.apply(build());
+    }
+
+    /// The result of the changes so far.
+    AccessControlImage build() {
+        if (!credentials.isEmpty())
+            built = built.withScramCredentials(built.scramCredentials().withAll(credentials));
+        if (!limits.isEmpty()) built = built.withQuotas(built.quotas().withAll(changedQuotas()));
+        credentials.clear();
+        limits.clear();
+        return built;
+    }
+
+    /// The sort is stable, so the changes of an entity stay in their order.
+    private List<Map.Entry<QuotaEntity, Map<String, Double>>> changedQuotas() {
+        limits.sort(Comparator.comparing(MetadataRecord.QuotaSet::entity));
+        var changed = new ArrayList<Map.Entry<QuotaEntity, Map<String, Double>>>();
+        int next = 0;
+        while (next < limits.size()) {
+            var entity = limits.get(next).entity();
+            var ofEntity = limitsOf(entity);
+            do {
+                var set = limits.get(next++);
+                ofEntity = ofEntity.with(set.name(), set.limit());
+            } while (next < limits.size() && limits.get(next).entity().compareTo(entity) == 0);
+            changed.add(Map.entry(entity, ofEntity));
+        }
+        return changed;
+    }
+
+    private PersistentTreeMap<String, Double> limitsOf(QuotaEntity entity) {
+        return NO_LIMITS.withAll(built.quotas().getOrDefault(entity, NO_LIMITS).entrySet());
+    }
+}
