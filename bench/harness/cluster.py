@@ -48,8 +48,8 @@ class Cluster:
     """One node or three. Entering it starts them on empty storage; leaving it stops them and deletes their data."""
 
     def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT, gc_log=False, sick_disks="",
-                 directory=tools.SCRATCH):
-        """`settings` are `name=value` and apply only to Millrace."""
+                 directory=tools.SCRATCH, jvm_options=""):
+        """`settings` are `name=value`. They and `jvm_options` apply only to Millrace."""
         self.options, self.target, self.nodes, self.settings, self.port = options, target, nodes, settings, port
         self.state = directory / f"state-{port}"
         self.pids, self.addresses, self.topic_numbers = [], [], itertools.count()
@@ -58,6 +58,8 @@ class Cluster:
                                 BENCH_SETTINGS=" ".join((*target.settings, *applied)),
                                 BENCH_KEYSTORE=_new_keystore() if tls or target.tls else "",
                                 BENCH_SICK_DISKS=str(sick_disks))
+        if jvm_options:
+            self.environment["MILLRACE_JVM_OPTS"] = f"{jvm_options} {os.environ.get('MILLRACE_JVM_OPTS', '')}"
         if gc_log:
             self.environment["JDK_JAVA_OPTIONS"] = f"-Xlog:async -Xlog:gc,gc+phases:file={self.state}/gc-%p.txt"
 
@@ -143,6 +145,12 @@ class Cluster:
         with contextlib.closing(HTTPConnection("127.0.0.1", self.http_port(index), timeout=60)) as connection:
             connection.request("GET", "/metrics")
             return float(re.search(rf"^{re.escape(name)} (\S+)", connection.getresponse().read().decode(), re.M)[1])
+
+    def live_heap_bytes(self, index=0):
+        """Without the gaps that a collection leaves."""
+        histogram = tools.output(tools.jdk_tool("jcmd"), self.pids[index], "GC.class_histogram")
+        rows = re.findall(r"^ *\d+: +\d+ +(\d+) +(\S+)", histogram, re.M)
+        return sum(int(size) for size, name in rows if "Filler" not in name)
 
     def longest_gc_pause_ms(self):
         """Of the last process of each node. Needs `gc_log`."""

@@ -9,6 +9,7 @@ CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS, DE
 FIND_COORDINATOR, ELECT_LEADERS = 10, 43
 NOT_LEADER, TOPIC_ALREADY_EXISTS = 6, 36
 RETRIABLE = 7, 38, 41  # of CreateTopics: a timeout, too few nodes that are up, no controller
+TRANSACTIONAL = 0x10  # an attribute of a batch
 
 
 class Partition(NamedTuple):
@@ -41,7 +42,7 @@ class Connection:
         self.socket.close()
 
     def metadata(self, topic):
-        r = self._call(METADATA, 7, _array([_string(topic)]) + b"\0")
+        r = self._call(METADATA, 7, array([string(topic)]) + b"\0")
         r.take("i")
 
         def broker():
@@ -60,28 +61,28 @@ class Connection:
 
     def create_topic(self, name, partitions, replicas, settings):
         """Returns (error, message)."""
-        pairs = _array([_string(key) + _string(str(value)) for key, value in settings.items()])
-        topic = _string(name) + struct.pack(">ihi", partitions, replicas, 0) + pairs
-        r = self._call(CREATE_TOPICS, 4, _array([topic]) + struct.pack(">ib", 120_000, 0))
+        pairs = array([string(key) + string(str(value)) for key, value in settings.items()])
+        topic = string(name) + struct.pack(">ihi", partitions, replicas, 0) + pairs
+        r = self._call(CREATE_TOPICS, 4, array([topic]) + struct.pack(">ib", 120_000, 0))
         _throttle_and_count, _name = r.take("ii"), r.string()
         return r.take("h"), r.string()
 
     def delete_topic(self, name):
-        r = self._call(DELETE_TOPICS, 3, _array([_string(name)]) + struct.pack(">i", 30_000))
+        r = self._call(DELETE_TOPICS, 3, array([string(name)]) + struct.pack(">i", 30_000))
         _throttle_and_count, _name = r.take("ii"), r.string()
         return r.take("h")
 
     def set_topic_setting(self, topic, key, value):
         """Returns (error, message)."""
-        resource = b"\x02" + _string(topic) + _array([_string(key) + b"\0" + _string(value)])
-        r = self._call(INCREMENTAL_ALTER_CONFIGS, 0, _array([resource]) + b"\0")
+        resource = b"\x02" + string(topic) + array([string(key) + b"\0" + string(value)])
+        r = self._call(INCREMENTAL_ALTER_CONFIGS, 0, array([resource]) + b"\0")
         r.take("ii")
         return r.take("h"), r.string()
 
-    def produce(self, topic, partitions, batch):
-        """Sends the batch to each partition, with acks=all. Returns {partition: offset} of the acknowledged ones."""
-        data = [struct.pack(">ii", partition, len(batch)) + batch for partition in partitions]
-        r = self._call(PRODUCE, 8, struct.pack(">hhi", -1, -1, 30_000) + _one_topic(topic, data))
+    def produce(self, topic, partitions, records):
+        """Sends a batch to each partition, with acks=all. Returns {partition: offset} of the acknowledged ones."""
+        data = [struct.pack(">ii", partition, len(records)) + records for partition in partitions]
+        r = self._call(PRODUCE, 8, struct.pack(">hhi", -1, -1, 30_000) + one_topic(topic, data))
 
         def partition():
             index, error, offset, *_ = r.take("ihqqq")
@@ -93,7 +94,7 @@ class Connection:
     def end_offsets(self, topic, partitions):
         """Returns {partition: end offset}, without the partitions that have an error."""
         latest = [struct.pack(">iq", partition, -1) for partition in partitions]
-        r = self._call(LIST_OFFSETS, 2, struct.pack(">ib", -1, 0) + _one_topic(topic, latest))
+        r = self._call(LIST_OFFSETS, 2, struct.pack(">ib", -1, 0) + one_topic(topic, latest))
         r.take("i")
 
         def partition():
@@ -106,7 +107,7 @@ class Connection:
         """Fetches from {partition: offset}. Returns {partition: bytes of records}, likewise."""
         wanted = [struct.pack(">iiqqi", partition, -1, offset, -1, 4096) for partition, offset in offsets.items()]
         limits = struct.pack(">iiiibii", -1, 0, 1, 64 << 20, 0, 0, -1)
-        r = self._call(FETCH, 11, limits + _one_topic(topic, wanted) + _array([]) + _string(""))
+        r = self._call(FETCH, 11, limits + one_topic(topic, wanted) + array([]) + string(""))
         r.take("ihi")
 
         def partition():
@@ -119,26 +120,27 @@ class Connection:
 
     def commit(self, group, topic, partitions, offset):
         """Commits the offset in each partition, for a group without members. Returns whether that succeeded."""
-        offsets = [struct.pack(">iq", partition, offset) + _string("") for partition in partitions]
-        r = self._call(OFFSET_COMMIT, 5, _string(group) + struct.pack(">ih", -1, 0) + _one_topic(topic, offsets))
+        offsets = [struct.pack(">iq", partition, offset) + string("") for partition in partitions]
+        r = self._call(OFFSET_COMMIT, 5, string(group) + struct.pack(">ih", -1, 0) + one_topic(topic, offsets))
         r.take("i")
         return len(r.values_by_partition(lambda: (*r.take("ih"), None))) == len(offsets)
 
     def join(self, group, topic, partitions):
         """Becomes the only member of a classic group, for half an hour. Returns whether that succeeded."""
-        subscription = _bytes(bytes(2) + _array([_string(topic)]) + _bytes(b""))
-        r = self._call(JOIN_GROUP, 2, _string(group) + struct.pack(">iih", 1_800_000, 60_000, 0)
-                       + _string("consumer") + _array([_string("range") + subscription]))
-        (_throttle, error, generation), _assignor, member = r.take("ihi"), r.string(), _string(r.string())
+        subscription = sized_bytes(bytes(2) + array([string(topic)]) + sized_bytes(b""))
+        r = self._call(JOIN_GROUP, 2, string(group) + struct.pack(">iih", 1_800_000, 60_000, 0)
+                       + string("consumer") + array([string("range") + subscription]))
+        (_throttle, error, generation), _assignor, member = r.take("ihi"), r.string(), string(r.string())
         if error:
             return False
-        assignment = _bytes(bytes(2) + _one_topic(topic, [struct.pack(">i", p) for p in partitions]) + _bytes(b""))
-        body = _string(group) + struct.pack(">i", generation) + member + _array([member + assignment])
+        assigned = one_topic(topic, [struct.pack(">i", p) for p in partitions])
+        assignment = sized_bytes(bytes(2) + assigned + sized_bytes(b""))
+        body = string(group) + struct.pack(">i", generation) + member + array([member + assignment])
         return self._call(SYNC_GROUP, 0, body).take("h") == 0
 
     def coordinator(self, group):
         """The id of the node that coordinates the group, or None."""
-        error, node = self._call(FIND_COORDINATOR, 0, _string(group)).take("hi")
+        error, node = self._call(FIND_COORDINATOR, 0, string(group)).take("hi")
         return None if error else node
 
     def elect_preferred_leaders(self):
@@ -169,8 +171,15 @@ class Connection:
         return error
 
     def _call(self, api, version, body):
-        request = struct.pack(">hhi", api, version, 1) + _string("bench") + body
-        self.socket.sendall(struct.pack(">i", len(request)) + request)
+        return self.call_all(api, version, [body])[0]
+
+    def call_all(self, api, version, bodies):
+        """Sends all requests before it reads their responses, which therefore have to be small."""
+        header = struct.pack(">hhi", api, version, 1) + string("bench")
+        self.socket.sendall(b"".join(sized_bytes(header + body) for body in bodies))
+        return [self._response() for _ in bodies]
+
+    def _response(self):
         size, _correlation_id = struct.unpack(">ii", self._read(8))
         return _Reader(self._read(size - 4))
 
@@ -183,9 +192,23 @@ class Connection:
 
 def batch_of(value):
     """A record batch with one record."""
-    now_ms = int(time.time() * 1000)
-    record = b"\0" + _varint(0) + _varint(0) + _varint(-1) + _varint(len(value)) + value + _varint(0)
-    checked = struct.pack(">hiqqqhii", 0, 0, now_ms, now_ms, -1, -1, -1, 1) + _varint(len(record)) + record
+    return batch([record(0, None, value)])
+
+
+def record(index, key, value, headers=()):
+    """The record at `index` of a batch. `headers` are pairs of bytes."""
+    def sized(data):
+        return _varint(-1) if data is None else _varint(len(data)) + data
+
+    return sized(b"\0\0" + _varint(index) + sized(key) + sized(value) + _varint(len(headers))
+                 + b"".join(sized(name) + sized(text) for name, text in headers))
+
+
+def batch(records, time_ms=None, transaction=None):
+    """`transaction` is a producer's id, its epoch, and the sequence of the first record."""
+    time_ms = time_ms or int(time.time() * 1000)
+    checked = struct.pack(">hiqqqhii", TRANSACTIONAL if transaction else 0, len(records) - 1, time_ms, time_ms,
+                          *(transaction or (-1, -1, -1)), len(records)) + b"".join(records)
     return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, _crc32c(checked)) + checked
 
 
@@ -211,20 +234,20 @@ class _Reader:
         return {index: value for _, partitions in topics for index, error, value in partitions if not error}
 
 
-def _string(text):
+def string(text):
     return struct.pack(">h", len(text.encode())) + text.encode()
 
 
-def _bytes(data):
+def sized_bytes(data):
     return struct.pack(">i", len(data)) + data
 
 
-def _array(items):
+def array(items):
     return struct.pack(">i", len(items)) + b"".join(items)
 
 
-def _one_topic(name, partitions):
-    return _array([_string(name) + _array(partitions)])
+def one_topic(name, partitions):
+    return array([string(name) + array(partitions)])
 
 
 def _varint(value):
@@ -235,10 +258,17 @@ def _varint(value):
     return bytes(encoded) + bytes([rest])
 
 
+def _crc32c_of_byte(crc):
+    for _ in range(8):
+        crc = (crc >> 1) ^ (0x82F63B78 if crc & 1 else 0)
+    return crc
+
+
+_CRC32C_TABLE = [_crc32c_of_byte(byte) for byte in range(256)]
+
+
 def _crc32c(data):
-    crc = 0xFFFFFFFF
+    crc, table = 0xFFFFFFFF, _CRC32C_TABLE
     for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = (crc >> 1) ^ (0x82F63B78 if crc & 1 else 0)
+        crc = table[(crc ^ byte) & 255] ^ crc >> 8
     return crc ^ 0xFFFFFFFF

@@ -53,6 +53,17 @@ def cpu_s(pids):
     return sum(int(fields[11]) + int(fields[12]) for fields in map(_stat, pids)) / TICKS_PER_SECOND
 
 
+def cpu_without_jit_s(pid):
+    """The CPU time of a JVM to the nanosecond, less that of its compiler threads, which must not end."""
+    compilers_ns = 0
+    for thread in Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # another thread has ended
+            if "CompilerThre" in (thread / "comm").read_text():
+                compilers_ns += int((thread / "schedstat").read_text().split()[0])
+    process_clock = ~pid << 3 | 2  # as clock_getcpuclockid computes it
+    return time.clock_gettime(process_clock) - compilers_ns / 1e9
+
+
 def age_s(pid):
     """The time since the process was spawned, in steps of 10 ms."""
     return time.clock_gettime(time.CLOCK_BOOTTIME) - int(_stat(pid)[19]) / TICKS_PER_SECOND

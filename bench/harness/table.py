@@ -34,7 +34,7 @@ class Row:
         values = [results.median(column, key) for key in self.keys]
         if math.inf in values:
             return OVERLOADED
-        return "; ".join(map(_number, values)) if any(value is not None for value in values) else ""
+        return "; ".join(map(number, values)) if any(value is not None for value in values) else ""
 
 
 class Step:
@@ -84,7 +84,7 @@ class Limits:
         with failures_recorded(results, LIMIT):
             tools.log("  measuring the machine")
             printed = tools.output(tools.SCRATCH / "limits", tools.SCRATCH, options.count(LIMITS_MB))
-            machine = {line["name"]: line for line in map(json.loads, printed.splitlines())}
+            machine = {figures["name"]: figures for figures in map(json.loads, printed.splitlines())}
             for name, figures in machine.items():
                 results.add("machine", name, figures)
             for column, loads, figures in self.derive(machine):
@@ -106,17 +106,20 @@ class Table:
 
     def markdown(self, results):
         columns = self.columns or list(results.figures)
-        lines = [f"## {self.title}", "", _line("Load", "Figure", *columns)]
+        lines = [f"## {self.title}", "", line("Load", "Figure", *columns)]
         lines.append("|---" * (2 + len(columns)) + "|")
         for row in self.rows:
             cells = {column: row.cell(results, column) for column in columns}
             if any(cell for column, cell in cells.items() if column not in (LIMIT, UNSYNCED_LIMIT)):
-                lines.append(_line(row.label, row.description, *cells.values()))
+                lines.append(line(row.label, row.description, *cells.values()))
         if (cores := results.max_other_cores()) > load.DISTURBED_CORES:
             lines += ["", f"Other processes, or threads of the kernel, used up to {cores:.1f} cores during a load."]
-        for failure in results.failures:
-            lines += ["", f"Failed: {failure}"]
-        return "\n".join(lines) + "\n"
+        return with_failures(lines, results)
+
+
+def with_failures(lines, results):
+    """The text of a table, and its failures below it."""
+    return "\n\n".join(["\n".join(lines), *(f"Failed: {failure}" for failure in results.failures)]) + "\n"
 
 
 def name_of(measurement):
@@ -135,11 +138,11 @@ def failures_recorded(results, column, cluster=None):
         tools.log(f"    failed: {results.failures[-1]}")
 
 
-def _line(*cells):
+def line(*cells):
     return "|" + "|".join(f" {cell} " if cell else " " for cell in cells) + "|"
 
 
-def _number(value):
+def number(value):
     """Three significant digits; a dash for a figure that is missing beside others."""
     if value is None:
         return "–"
