@@ -57,7 +57,7 @@ final class UserCreate extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var users = Users.read(kafka());
+        var users = Users.read(kafka(), name);
         var tenant = prefix == null ? null : new Users.Tenant(prefix, diskLimit);
         users.requireFree(name, tenant);
         if (!dryRun.run(this, users.create(name, password.read(context(), name), tenant))) return ExitCode.OK;

@@ -46,8 +46,8 @@ final class UserDelete extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var acls = Acls.readIfEnabled(kafka());
-        var plan = Users.read(kafka())
+        var acls = Acls.readIfEnabled(kafka(), "User:" + name);
+        var plan = Users.read(kafka(), name)
                 .delete(name, acls, lastAdministrator.isConfirmed())
                 .then(new Plan(List.of(), warnings(acls)));
         var question = "Delete user %s? Its clients cannot log in any more.".formatted(name);
@@ -57,10 +57,9 @@ final class UserDelete extends AdminCommand {
         return ExitCode.OK;
     }
 
-    /// @param acls of the cluster
+    /// @param acls of the user
     private List<String> warnings(List<Acl> acls) {
         var remaining = new ArrayList<>(acls);
-        remaining.removeIf(acl -> !acl.principal().equals("User:" + name));
         for (var prefix : TenantRights.prefixes(remaining).getOrDefault(name, Collections.emptySortedSet()))
             remaining.removeAll(TenantRights.acls(name, prefix));
         if (remaining.isEmpty()) return List.of();

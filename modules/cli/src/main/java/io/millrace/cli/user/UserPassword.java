@@ -29,7 +29,7 @@ final class UserPassword extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var users = Users.read(kafka());
+        var users = Users.read(kafka(), name);
         users.require(name);
         if (!dryRun.run(this, users.setPassword(name, password.read(context(), name)))) return ExitCode.OK;
         if (json) print(Json.object("changed", name));

@@ -106,8 +106,21 @@ public final class Acls {
 
     /// All ACLs of the cluster, sorted by user and resource.
     public static List<Acl> read(RequestSender kafka) throws IOException, InterruptedException {
-        var response = kafka.send(Call.of(
-                new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build().data()));
+        return read(kafka, filterForAll());
+    }
+
+    /// Whether the cluster has exactly this ACL.
+    public static boolean exists(RequestSender kafka, Acl acl) throws IOException, InterruptedException {
+        return read(kafka, filterFor(acl)).contains(acl);
+    }
+
+    private static DescribeAclsRequestData filterForAll() {
+        return new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build().data();
+    }
+
+    private static List<Acl> read(RequestSender kafka, DescribeAclsRequestData filter)
+            throws IOException, InterruptedException {
+        var response = kafka.send(Call.of(filter));
         ClientException.check(response.errorCode(), response.errorMessage(), SUBJECT);
         var acls = new ArrayList<Acl>();
         for (var found : response.resources()) {
@@ -127,10 +140,21 @@ public final class Acls {
         return acls;
     }
 
-    /// The same; none if the cluster has no access control.
+    /// All ACLs; none if the cluster has no access control.
     public static List<Acl> readIfEnabled(RequestSender kafka) throws IOException, InterruptedException {
+        return readIfEnabled(kafka, filterForAll());
+    }
+
+    /// The same for one principal, such as `User:anna`.
+    public static List<Acl> readIfEnabled(RequestSender kafka, String principal)
+            throws IOException, InterruptedException {
+        return readIfEnabled(kafka, filterForAll().setPrincipalFilter(principal));
+    }
+
+    private static List<Acl> readIfEnabled(RequestSender kafka, DescribeAclsRequestData filter)
+            throws IOException, InterruptedException {
         try {
-            return read(kafka);
+            return read(kafka, filter);
         } catch (ClientException e) {
             if (e.is(Errors.SECURITY_DISABLED)) return List.of();
             throw e;

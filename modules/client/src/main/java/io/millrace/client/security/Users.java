@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +51,23 @@ public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
     public record Tenant(String prefix, @Nullable Long diskLimit) {}
 
     public static Users read(RequestSender kafka) throws IOException, InterruptedException {
-        var response = kafka.send(Call.of(new DescribeUserScramCredentialsRequestData().setUsers(null)));
+        return read(kafka, new DescribeUserScramCredentialsRequestData().setUsers(null));
+    }
+
+    /// Only this user, if it exists. That is enough for a change of the user.
+    public static Users read(RequestSender kafka, String name) throws IOException, InterruptedException {
+        var user = new DescribeUserScramCredentialsRequestData.UserName().setName(name);
+        return read(kafka, new DescribeUserScramCredentialsRequestData().setUsers(List.of(user)));
+    }
+
+    private static Users read(RequestSender kafka, DescribeUserScramCredentialsRequestData request)
+            throws IOException, InterruptedException {
+        var response = kafka.send(Call.of(request));
         ClientException.check(response.errorCode(), response.errorMessage(), "the users");
         var users = new TreeMap<String, List<ScramMechanism>>();
         for (var user : response.results()) {
+            if (user.errorCode() == Errors.RESOURCE_NOT_FOUND.code()) continue;
+            ClientException.check(user.errorCode(), user.errorMessage(), "user " + user.user());
             var mechanisms = user.credentialInfos().stream()
                     .map(each -> each.mechanism() == DEFAULT_MECHANISM.type()
                             ? DEFAULT_MECHANISM

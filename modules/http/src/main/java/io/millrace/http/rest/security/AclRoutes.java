@@ -67,7 +67,7 @@ public final class AclRoutes {
     /// Deletes exactly one ACL: the parameters are its fields.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = of(request::option);
-        if (!Acls.read(request.kafka()).contains(acl))
+        if (!Acls.exists(request.kafka(), acl))
             throw Problem.of(404, "no such ACL", "there is no ACL with these fields", "list them: GET /api/v1/acls");
         return DryRun.run(
                 request, Plan.of(new Acls.Delete(List.of(acl), false)), _ -> RestResponse.ofTree(200, toJson(acl)));

@@ -39,7 +39,7 @@ public final class UserRoutes {
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var user = parse(request);
         if (user.name().isEmpty()) throw Problem.invalid("the name is missing", EXAMPLE);
-        var users = Users.read(request.kafka());
+        var users = Users.read(request.kafka(), user.name());
         Plan plan;
         try {
             plan = users.create(user.name(), user.password(), null);
@@ -52,7 +52,7 @@ public final class UserRoutes {
     /// `PUT users/{user}`.
     public static RestResponse setPassword(RestRequest request) throws Problem, IOException, InterruptedException {
         var name = request.parameter("user");
-        var users = Users.read(request.kafka());
+        var users = Users.read(request.kafka(), name);
         users.require(name);
         var plan = users.setPassword(name, parse(request).password());
         return DryRun.run(request, plan, _ -> RestResponse.ofTree(200, Map.of("name", name)));
@@ -68,10 +68,8 @@ public final class UserRoutes {
                     "own ACLs",
                     "a user cannot delete itself with its ACLs: it would lose the permission to finish",
                     "ask another administrator, or leave out delete_acls");
-        var users = Users.read(request.kafka());
-        var acls = Acls.readIfEnabled(request.kafka()).stream()
-                .filter(acl -> acl.principal().equals("User:" + name))
-                .toList();
+        var users = Users.read(request.kafka(), name);
+        var acls = Acls.readIfEnabled(request.kafka(), "User:" + name);
         var plan = users.deleteWithAcls(name, deletesAcls ? acls : List.of());
         var result = Json.object(
                 "name", name, "acls", acls.stream().map(AclRoutes::toJson).toList(), "acls_deleted", deletesAcls);
