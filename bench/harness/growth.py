@@ -15,7 +15,7 @@ from .table import Table, failures_recorded, line, number, with_failures
 
 SMALL, LARGE = "N", "10 N"
 IDLE_S = 5
-QUIET_CORES, QUIET_S, QUIET_LIMIT_S = 0.05, 0.4, 30
+QUIET_CORES, QUIET_S, QUIET_LIMIT_S = 0.1, 0.4, 30
 
 # By how much a figure may grow with ten times as many objects. Linear work may include a sort.
 CONSTANT, LINEAR = 2, 15

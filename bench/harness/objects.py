@@ -50,13 +50,16 @@ def produce(connection, topic, batches, partitions=1, transactional_ids=None):
 
 
 def first_offset_from(connection, topic, offset, committed=False):
-    """The offset of the first batch that a fetch from partition 0 returns; None if there is none yet."""
+    """The offset of the first batch with records that fetches from partition 0 return; None if there is none yet."""
     wanted = one_topic(topic, [struct.pack(">iqi", 0, offset, 1024)])
     [r] = connection.call_all(protocol.FETCH, 4, [struct.pack(">iiiib", -1, 5000, 1, 1024, committed) + wanted])
     _throttle_and_topics, _name, (_partitions, _index, error, _end, _stable) = r.take("ii"), r.string(), r.take("iihqq")
     _require("fetching", [error])
     _aborted, size = r.array(lambda: r.take("qq")), r.take("i")
-    return r.take("q") if size > 0 else None
+    if size <= 0:
+        return None
+    first, last_delta, records = r.take("q15xi30xi")
+    return first if records else first_offset_from(connection, topic, first + last_delta + 1, committed)
 
 
 def offset_at_time(connection, topic, time_ms):
