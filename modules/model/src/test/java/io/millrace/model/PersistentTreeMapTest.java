@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
@@ -60,7 +61,7 @@ class PersistentTreeMapTest {
     }
 
     private static void assertRange(
-            TreeMap<Integer, Integer> all, PersistentTreeMap<Integer, Integer> map, int first, int end) {
+            SortedMap<Integer, Integer> all, PersistentTreeMap<Integer, Integer> map, int first, int end) {
         ToIntFunction<Integer> range = key -> key < first ? -7 : key < end ? 0 : 7;
         var expected = all.subMap(first, end);
         assertEquals(List.copyOf(expected.entrySet()), map.entries(range).toList());
