@@ -14,7 +14,7 @@ from .system import Failed, until
 from .table import Table, failures_recorded, line, number, with_failures
 
 SMALL, LARGE = "N", "10 N"
-IDLE_S = 5
+IDLE_S = 10  # a node samples its metrics once in this time
 QUIET_CORES, QUIET_S, QUIET_LIMIT_S = 0.1, 0.4, 30
 
 # By how much a figure may grow with ten times as many objects. Linear work may include a sort.
