@@ -24,7 +24,7 @@ class SystemTestsScenario {
 
     private static final Path SCRIPTS =
             Path.of("../system-tests").toAbsolutePath().normalize();
-    private static final Duration TIMEOUT = Duration.ofMinutes(25);
+    private static final Duration TIMEOUT = Duration.ofMinutes(29);
 
     @Test
     @Tag("power-cut")
@@ -74,6 +74,12 @@ class SystemTestsScenario {
     void nothingLeaksUnderTrafficAndFaults() {
         var old = Releases.distribution(Releases.WITH_LOWER_LEVEL);
         run("soak", "--minutes", "16", "--old", old.toString());
+    }
+
+    @Test
+    @Tag("year")
+    void aNodeThatHasRunForAYearIsAsGoodAsNew() {
+        run("year");
     }
 
     /// [RollingUpgradeScenario] upgrades the later releases.

@@ -25,4 +25,11 @@ public final class Shell {
     public static String run(String... command) throws IOException, InterruptedException {
         return run(List.of(command));
     }
+
+    /// Kills the processes that this JVM has started when it exits.
+    public static void killChildrenAtExit() {
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+    }
 }

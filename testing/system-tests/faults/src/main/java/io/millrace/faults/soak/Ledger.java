@@ -45,10 +45,12 @@ final class Ledger {
     /// One client's view of the topic. It may read an offset again, as after a rebalance.
     final class Reader {
         private final String name;
+        private final BitSet expected;
         private final BitSet seen = new BitSet();
         private final Map<Integer, Integer> lastByPartition = new HashMap<>();
 
-        private Reader(String name) {
+        private Reader(String name, BitSet expected) {
+            this.expected = expected;
             this.name = name;
         }
 
@@ -86,15 +88,45 @@ final class Ledger {
             for (int number : numbers) findings.add(anomaly, name + " of " + topic + ": record " + number);
         }
 
+        boolean hasSeenAll() {
+            synchronized (Ledger.this) {
+                return missing().findAny().isEmpty();
+            }
+        }
+
+        /// Reports the expected records that this reader lacks, and the aborted records that it has seen.
+        void check() {
+            synchronized (Ledger.this) {
+                report(Anomaly.LOST, missing().toArray());
+                report(
+                        Anomaly.REFUSED_AND_THERE,
+                        aborted.stream().filter(seen::get).toArray());
+            }
+        }
+
         private IntStream missing() {
-            return acknowledged.stream().filter(number -> !seen.get(number));
+            var missing = (BitSet) expected.clone();
+            missing.andNot(seen);
+            return missing.stream();
         }
     }
 
     /// Adds a reader, which has to see every acknowledged record.
     synchronized Reader reader(String name) {
-        readers.add(new Reader(name));
+        readers.add(new Reader(name, acknowledged));
         return readers.getLast();
+    }
+
+    /// A reader that has to see the records from `first` on that are acknowledged by now. The caller checks it.
+    synchronized Reader replay(String name, int first) {
+        var expected = (BitSet) acknowledged.clone();
+        expected.clear(0, first);
+        return new Reader(name, expected);
+    }
+
+    /// The number of the next record.
+    synchronized int count() {
+        return count;
     }
 
     /// Numbers a new record.
@@ -112,17 +144,12 @@ final class Ledger {
     }
 
     synchronized boolean isFullyRead() {
-        return readers.stream().allMatch(reader -> reader.missing().findAny().isEmpty());
+        return readers.stream().allMatch(Reader::hasSeenAll);
     }
 
     /// Reports the acknowledged records that a reader lacks, and the aborted records that it has seen.
     synchronized void check() {
-        for (var reader : readers) {
-            reader.report(Anomaly.LOST, reader.missing().toArray());
-            reader.report(
-                    Anomaly.REFUSED_AND_THERE,
-                    aborted.stream().filter(reader.seen::get).toArray());
-        }
+        readers.forEach(Reader::check);
     }
 
     synchronized String describe() {

@@ -8,15 +8,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/// A producer with the default settings, none of whose writes may fail. Thread-safe.
+/// A producer, none of whose writes may fail. Thread-safe.
 final class RecordWriter {
 
     private final KafkaProducer<String, @Nullable String> producer;
     private final WriteLatency latency;
     private final Findings findings;
 
-    RecordWriter(SoakClients clients, WriteLatency latency, Findings findings) {
-        this.producer = clients.producer(Map.of());
+    RecordWriter(SoakClients clients, Map<String, Object> settings, WriteLatency latency, Findings findings) {
+        this.producer = clients.producer(settings);
         this.latency = latency;
         this.findings = findings;
     }
@@ -42,6 +42,11 @@ final class RecordWriter {
     }
 
     /// Waits for the writes that are under way.
+    void flush() {
+        producer.flush();
+    }
+
+    /// Waits like [#flush].
     void close() {
         producer.close();
     }

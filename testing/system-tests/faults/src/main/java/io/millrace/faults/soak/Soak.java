@@ -2,6 +2,7 @@ package io.millrace.faults.soak;
 
 import io.millrace.checker.Anomaly;
 import io.millrace.checker.Findings;
+import io.millrace.faults.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +52,7 @@ final class Soak {
         var script = args[5].isEmpty() ? null : new SickNodeScript(Path.of(args[5]), out.resolve("data"));
         var kinds = EnumSet.range(Disturbance.KILL, script == null ? Disturbance.PAUSE_LINK : Disturbance.FROZEN_DISK);
         var cluster = new SoakCluster(Path.of(args[2]), Path.of(args[3]), out, script);
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        Shell.killChildrenAtExit();
         cluster.start();
         boolean passed =
                 new Soak(cluster, out).run(Integer.parseInt(args[0]), kinds, new Random(Long.parseLong(args[1])));
@@ -124,7 +123,7 @@ final class Soak {
         trends.add(Trends.Measure.LATENCY, "longest", writes.longestMs());
         trends.add(Trends.Measure.LATENCY, "p99", writes.p99Ms());
         Files.writeString(out.resolve("trends.csv"), trends.csv());
-        Files.writeString(out.resolve("trends.svg"), TrendPlot.svg(trends));
+        Files.writeString(out.resolve("trends.svg"), TrendPlot.svg(trends, applied.size() + " min"));
         Files.write(out.resolve("findings.txt"), violations());
         System.out.printf(
                 "%tT %s: %s%s%n",

@@ -21,7 +21,7 @@ final class SoakClients {
 
     private final Map<String, Object> login;
 
-    SoakClients(List<SoakNode> nodes, String password) throws IOException {
+    SoakClients(List<SoakNode> nodes, String user, String password) throws IOException {
         login = Map.of(
                 "bootstrap.servers",
                 nodes.stream().map(SoakNode::clientAddress).toList(),
@@ -34,8 +34,8 @@ final class SoakClients {
                 "sasl.mechanism",
                 "SCRAM-SHA-512",
                 "sasl.jaas.config",
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=soak password=\"" + password
-                        + "\";");
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user + "\" password=\""
+                        + password + "\";");
     }
 
     KafkaProducer<String, @Nullable String> producer(Map<String, Object> settings) {

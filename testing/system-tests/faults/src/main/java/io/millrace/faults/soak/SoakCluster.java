@@ -1,6 +1,5 @@
 package io.millrace.faults.soak;
 
-import io.millrace.faults.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,26 @@ import org.jspecify.annotations.Nullable;
 
 /// The processes of a soak test: three nodes, their object store, and a fourth node as the source of a link.
 final class SoakCluster {
+
+    /// Everything that takes hours or days by default expires within ten minutes.
+    private static final String TIMERS = """
+        connections.max.idle.ms=120000
+        connections.max.reauth.ms=180000
+        delegation.token.expiry.time.ms=120000
+        delegation.token.expiry.check.interval.ms=30000
+        log.cleaner.delete.retention.ms=180000
+        log.local.retention.ms=60000
+        log.retention.check.interval.ms=15000
+        log.retention.ms=600000
+        log.roll.ms=60000
+        log.scrub.interval.ms=600000
+        object.store.delete.delay.ms=120000
+        object.store.max.loss.ms=60000
+        offsets.retention.check.interval.ms=30000
+        offsets.retention.minutes=5
+        producer.id.expiration.ms=300000
+        transactional.id.expiration.ms=300000
+        """;
 
     /// Below the ports of outgoing connections: a stopped node must get its ports again.
     private final int firstPort = new Random().nextInt(12_000, 20_000);
@@ -35,14 +54,14 @@ final class SoakCluster {
         if (script != null) script.run("create", port(1), port(2), port(3));
         store = new MinioServer(out, firstPort, secret);
         for (int i = 1; i <= 3; i++) nodes.add(newNode(i));
-        source = new SoakNode(out, "source", port(4), "");
+        source = new SoakNode(out, "source", port(4), TIMERS);
     }
 
     private SoakNode newNode(int number) throws IOException {
         var name = "node" + number;
-        if (script == null) return new SoakNode(out, name, port(number), store.settings());
+        if (script == null) return new SoakNode(out, name, port(number), TIMERS + store.settings());
         return new SoakNode(
-                out, name, port(number), store.settings(), script.data(number), script.command("run", number));
+                out, name, port(number), TIMERS + store.settings(), script.data(number), script.command("run", number));
     }
 
     private int port(int node) {
@@ -59,8 +78,8 @@ final class SoakCluster {
         awaitHealthy();
         var password = Files.writeString(out.resolve("password"), secret).toString();
         for (var node : List.of(source, nodes.getFirst()))
-            run(node, "user create soak --prefix soak. --password-file", password);
-        run(source, "topic create soak.linked --partitions 2");
+            node.run(newHome, "user create soak --prefix soak. --password-file", password);
+        source.run(newHome, "topic create soak.linked --partitions 2");
         run("link create source --topics soak.* --from " + source.adminAddress());
     }
 
@@ -94,16 +113,7 @@ final class SoakCluster {
 
     /// Runs a command of the command line as an administrator.
     void run(String command) throws Exception {
-        run(nodes.getFirst(), command);
-    }
-
-    private void run(SoakNode node, String command, String... paths) throws Exception {
-        var words = new ArrayList<>(
-                List.of("timeout", "5m", newHome.resolve("bin/millrace").toString()));
-        words.addAll(List.of(command.split(" ", -1)));
-        words.addAll(List.of(paths));
-        words.add("--bootstrap=" + node.adminAddress());
-        Shell.run(words);
+        nodes.getFirst().run(newHome, command);
     }
 
     void sample(Trends trends) throws Exception {
@@ -135,11 +145,11 @@ final class SoakCluster {
     }
 
     SoakClients clients() throws IOException {
-        return new SoakClients(nodes, secret);
+        return new SoakClients(nodes, "soak", secret);
     }
 
     SoakClients sourceClients() throws IOException {
-        return new SoakClients(List.of(source), secret);
+        return new SoakClients(List.of(source), "soak", secret);
     }
 
     List<SoakNode> nodes() {

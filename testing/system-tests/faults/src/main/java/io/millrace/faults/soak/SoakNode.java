@@ -24,26 +24,6 @@ final class SoakNode {
 
     private static final Pattern CONTROLLER_TERM = Pattern.compile("became the controller in term (\\d+)");
 
-    /// Everything that takes hours or days by default expires within ten minutes.
-    private static final String TIMERS = """
-        connections.max.idle.ms=120000
-        connections.max.reauth.ms=180000
-        delegation.token.expiry.time.ms=120000
-        delegation.token.expiry.check.interval.ms=30000
-        log.cleaner.delete.retention.ms=180000
-        log.local.retention.ms=60000
-        log.retention.check.interval.ms=15000
-        log.retention.ms=600000
-        log.roll.ms=60000
-        log.scrub.interval.ms=600000
-        object.store.delete.delay.ms=120000
-        object.store.max.loss.ms=60000
-        offsets.retention.check.interval.ms=30000
-        offsets.retention.minutes=5
-        producer.id.expiration.ms=300000
-        transactional.id.expiration.ms=300000
-        """;
-
     private final String name;
     private final int port;
     private final Path data;
@@ -75,7 +55,7 @@ final class SoakNode {
             super.users=User:ANONYMOUS
             auto.create.topics.enable=false
             """.formatted(clientAddress(), adminAddress(), address(1), address(3), data);
-        config = Files.writeString(out.resolve(name + ".properties"), own + TIMERS + settings);
+        config = Files.writeString(out.resolve(name + ".properties"), own + settings);
     }
 
     /// Starts the release in `home`, and waits until the node is ready.
@@ -110,6 +90,16 @@ final class SoakNode {
         Shell.run("rm", "-r", data.toString());
     }
 
+    /// Runs a command of the command line in `home` as an administrator.
+    void run(Path home, String command, String... paths) throws Exception {
+        var words = new ArrayList<>(
+                List.of("timeout", "5m", home.resolve("bin/millrace").toString()));
+        words.addAll(List.of(command.split(" ", -1)));
+        words.addAll(List.of(paths));
+        words.add("--bootstrap=" + adminAddress());
+        Shell.run(words);
+    }
+
     /// Measures the node after a full garbage collection.
     void sample(Trends trends) throws Exception {
         Shell.run(System.getProperty("java.home") + "/bin/jcmd", Long.toString(pid()), "GC.run");
@@ -122,6 +112,11 @@ final class SoakNode {
         trends.add(Trends.Measure.DISK, name, DiskUsage.megabytes(data));
         trends.add(Trends.Measure.SERIES, name, (double)
                 metrics.lines().filter(line -> !line.startsWith("#")).count());
+    }
+
+    /// The sum of the metrics whose names and labels match a pattern.
+    double metric(String pattern) throws IOException {
+        return sum(get("/metrics"), pattern);
     }
 
     /// The sum of the numbers in the lines that begin with a pattern.
@@ -192,6 +187,18 @@ final class SoakNode {
 
     long pid() {
         return Objects.requireNonNull(process).pid();
+    }
+
+    boolean isAlive() {
+        return Objects.requireNonNull(process).isAlive();
+    }
+
+    String name() {
+        return name;
+    }
+
+    Path data() {
+        return data;
     }
 
     String clientAddress() {

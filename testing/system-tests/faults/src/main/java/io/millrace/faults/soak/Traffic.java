@@ -3,7 +3,6 @@ package io.millrace.faults.soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.checker.Findings;
-import io.millrace.faults.ConditionWait;
 import io.millrace.faults.PeriodicThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,16 +25,16 @@ final class Traffic {
 
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration SLOW_TICK = Duration.ofSeconds(4);
-    private static final Duration FINAL_READ_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration VISITOR_TIMEOUT = Duration.ofSeconds(20);
+    private static final long VISITOR_PAUSE_MS = 25_000;
     private static final int MAX_DELAY_S = 45;
 
-    private final List<Ledger> ledgers = new ArrayList<>();
     private final List<PeriodicThread> writers = new ArrayList<>();
-    private final List<PeriodicThread> readers = new ArrayList<>();
     private final List<LateReader> lateReaders = new ArrayList<>();
     private final List<RecordWriter> producers = new ArrayList<>();
     private final SoakClients clients;
     private final Findings findings;
+    private final Readers readers;
     private final CompactedTable table;
     private final Visitors visitors;
 
@@ -47,6 +46,7 @@ final class Traffic {
     Traffic(SoakCluster cluster, Findings findings, WriteLatency latency) throws Exception {
         this.findings = findings;
         clients = cluster.clients();
+        readers = new Readers(clients, findings);
         var create = "topic create --partitions 3 ";
         cluster.run(create + PLAIN);
         cluster.run(create + TRANSACTIONS);
@@ -54,27 +54,30 @@ final class Traffic {
         cluster.run(create + DELAYED + " --config delivery.delay=on");
         cluster.run("queue create " + QUEUE + " --partitions 3 --retries 9 --max-backoff 5s --lock 15s");
 
-        var plain = readTwice(ledger(PLAIN, true), "consumer");
-        var transactions = readTwice(ledger(TRANSACTIONS, true), "classic");
-        var delayed = readTwice(ledger(DELAYED, false), "consumer");
-        var linked = readTwice(ledger("soak.linked", true), "classic");
-        var updates = ledger(TABLE, true);
-        readInGroup(updates, "classic");
-        var jobs = ledger(QUEUE, false);
-        readers.add(new PeriodicThread("worker", findings, new QueueWorker(clients, jobs)));
+        var plain = readTwice(readers.ledger(PLAIN, true), "consumer");
+        var transactions = readTwice(readers.ledger(TRANSACTIONS, true), "classic");
+        var delayed = readTwice(readers.ledger(DELAYED, false), "consumer");
+        var linked = readTwice(readers.ledger("soak.linked", true), "classic");
+        var updates = readers.ledger(TABLE, true);
+        readers.readInGroup(updates, "classic");
+        var jobs = readers.ledger(QUEUE, false);
+        readers.start("worker", new QueueWorker(clients, jobs));
 
-        var writer = new RecordWriter(clients, latency, findings);
-        var sourceWriter = new RecordWriter(cluster.sourceClients(), new WriteLatency(), findings);
+        var writer = new RecordWriter(clients, Map.of(), latency, findings);
+        var sourceWriter = new RecordWriter(cluster.sourceClients(), Map.of(), new WriteLatency(), findings);
         producers.addAll(List.of(writer, sourceWriter));
         table = new CompactedTable(updates, writer);
-        visitors = new Visitors(clients, transactions, findings);
+        visitors = new Visitors(transactions, VISITOR_TIMEOUT, findings);
         repeat(PLAIN, 200, TICK, dueNs -> writer.send(plain, plain::record, dueNs));
         repeat(TABLE, 10, TICK, table::update);
         repeat(DELAYED, 10, TICK, dueNs -> writer.send(delayed, number -> delay(delayed, number), dueNs));
         repeat(QUEUE, 10, TICK, dueNs -> writer.send(jobs, jobs::record, dueNs));
         repeat("source", 40, SLOW_TICK, dueNs -> sourceWriter.send(linked, linked::record, dueNs));
         repeat(TRANSACTIONS, 1, SLOW_TICK, new TransactionWriter(clients, transactions, latency)::write);
-        writers.add(new PeriodicThread("visitors", findings, visitors));
+        writers.add(new PeriodicThread("visitors", findings, () -> {
+            visitors.visit(clients);
+            return VISITOR_PAUSE_MS;
+        }));
     }
 
     /// Stops writing, lets the readers catch up, and checks every record. Returns a line for each kind of traffic.
@@ -82,35 +85,16 @@ final class Traffic {
         for (var writer : writers) writer.stop();
         producers.forEach(RecordWriter::close);
         lateReaders.forEach(LateReader::catchUp);
-        ConditionWait.until(FINAL_READ_TIMEOUT, () -> ledgers.stream().allMatch(Ledger::isFullyRead));
+        var lines = readers.finish();
         table.check(clients, findings);
-        for (var reader : readers) reader.stop();
-        ledgers.forEach(Ledger::check);
-        return Stream.concat(ledgers.stream().map(Ledger::describe), Stream.of(visitors.describe()))
-                .toList();
-    }
-
-    private Ledger ledger(String topic, boolean isOrdered) {
-        ledgers.add(new Ledger(topic, isOrdered, findings));
-        return ledgers.getLast();
+        return Stream.concat(lines.stream(), Stream.of(visitors.describe())).toList();
     }
 
     private Ledger readTwice(Ledger ledger, String protocol) {
-        readInGroup(ledger, protocol);
+        readers.readInGroup(ledger, protocol);
         lateReaders.add(new LateReader(clients, ledger));
-        readers.add(new PeriodicThread("late reader of " + ledger.topic(), findings, lateReaders.getLast()));
+        readers.start("late reader of " + ledger.topic(), lateReaders.getLast());
         return ledger;
-    }
-
-    private void readInGroup(Ledger ledger, String protocol) {
-        var consumer = clients.consumer(Map.of("group.id", ledger.topic(), "group.protocol", protocol));
-        consumer.subscribe(List.of(ledger.topic()));
-        var reader = ledger.reader("group");
-        readers.add(new PeriodicThread("group " + ledger.topic(), findings, () -> {
-            var records = consumer.poll(SoakClients.POLL);
-            for (var record : records) if (record.value() != null) reader.onRead(record);
-            return SLOW_TICK.toMillis();
-        }));
     }
 
     /// Writes `count` times in each interval, and catches up after a delay.

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// A sample per minute of what the nodes use, and whether it grows.
+/// Samples of what the nodes use, and whether it grows.
 final class Trends {
 
     /// The first third of a run is the warm-up. Until then, retained records and the write-ahead log grow.
@@ -25,6 +25,11 @@ final class Trends {
         DISK("data directory, MB"),
         STORE("object store, MB"),
         SERIES("metric series"),
+        FILES("files"),
+        OBJECTS("objects"),
+        KEPT_FILES("files that are kept for ever"),
+        KEPT_OBJECTS("objects that are kept for ever"),
+        IDLE_CPU("idle CPU time, ms per s"),
         LATENCY("wait of writes, ms");
 
         final String title;
@@ -34,7 +39,7 @@ final class Trends {
         }
     }
 
-    /// The medians of the second and the last third of a run.
+    /// The medians of an earlier and a later part of a run.
     record Change(Measure measure, String name, double before, double after) {
 
         boolean isGrowth() {
@@ -57,15 +62,28 @@ final class Trends {
         return samples.computeIfAbsent(measure, _ -> new LinkedHashMap<>());
     }
 
-    /// How the first series of each resource has changed: the other nodes are restarted. Empty for a short run.
+    /// How the first series of each resource has changed from the second third of the run to the last: the other
+    /// nodes are restarted. Empty for a short run.
     List<Change> changes() {
         var changes = new ArrayList<Change>();
         for (var measure : EnumSet.complementOf(EnumSet.of(Measure.LATENCY))) {
             var first = series(measure).firstEntry();
             if (first == null || first.getValue().size() < MIN_SAMPLES) continue;
-            changes.add(new Change(measure, first.getKey(), median(first.getValue(), 1), median(first.getValue(), 2)));
+            int count = first.getValue().size();
+            changes.add(change(measure, count / 3, count * 2 / 3, count * 2 / 3));
         }
         return changes;
+    }
+
+    /// Compares the samples of the first series from `first` to `end` with its samples from `laterFirst` on.
+    Change change(Measure measure, int first, int end, int laterFirst) {
+        var series = series(measure).firstEntry();
+        var values = series.getValue();
+        return new Change(
+                measure,
+                series.getKey(),
+                median(values.subList(first, end)),
+                median(values.subList(laterFirst, values.size())));
     }
 
     /// A line for each series: measure, name and samples.
@@ -79,8 +97,7 @@ final class Trends {
         return csv.toString();
     }
 
-    private static double median(List<Double> values, int third) {
-        var part = values.subList(values.size() * third / 3, values.size() * (third + 1) / 3);
-        return part.stream().sorted().toList().get(part.size() / 2);
+    private static double median(List<Double> values) {
+        return values.stream().sorted().toList().get(values.size() / 2);
     }
 }

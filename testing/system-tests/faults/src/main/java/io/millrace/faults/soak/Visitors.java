@@ -3,13 +3,13 @@ package io.millrace.faults.soak;
 import io.millrace.checker.Anomaly;
 import io.millrace.checker.Findings;
 import io.millrace.faults.ConditionWait;
-import io.millrace.faults.PeriodicThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -20,43 +20,43 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Clients and topics that come and go. Each visitor creates, fills, reads and deletes a topic. It leaves behind
 /// what the cluster has to expire: a group with offsets, a producer, an open transaction and a delegation token.
-final class Visitors implements PeriodicThread.Task {
+/// Thread-safe.
+final class Visitors {
 
-    private static final long PAUSE_MS = 25_000;
     private static final int RECORDS = 20;
 
-    private final SoakClients clients;
     private final Ledger transactions;
     private final Findings findings;
-    private int visits;
+    private final Duration transactionTimeout;
+    private final AtomicInteger visits = new AtomicInteger();
 
     /// @param transactions of a topic that stays
-    Visitors(SoakClients clients, Ledger transactions, Findings findings) {
-        this.clients = clients;
+    Visitors(Ledger transactions, Duration transactionTimeout, Findings findings) {
+        this.transactionTimeout = transactionTimeout;
         this.transactions = transactions;
         this.findings = findings;
     }
 
-    @Override
-    public long run() throws Exception {
-        var name = "soak.visitor-" + ++visits;
+    void visit(SoakClients clients) throws Exception {
+        int number = visits.incrementAndGet();
+        var name = "soak.visitor-" + number;
         var ledger = new Ledger(name, true, findings);
         try (var admin = clients.admin()) {
             var topic = new NewTopic(name, Optional.of(2), Optional.empty());
             change(admin.createTopics(List.of(topic)).all(), TopicExistsException.class);
-            write(ledger);
-            read(ledger);
+            write(clients, ledger);
+            read(clients, ledger, number % 2 == 0 ? "classic" : "consumer");
             change(admin.deleteTopics(List.of(name)).all(), UnknownTopicOrPartitionException.class);
             admin.createDelegationToken().delegationToken().get();
         } catch (ExecutionException | KafkaException e) {
             findings.add(Anomaly.CLIENT_ENDED, name + " at " + findings.time(System.nanoTime()) + ": " + e);
         }
-        return PAUSE_MS;
     }
 
-    private void write(Ledger ledger) throws Exception {
-        var producer = clients.producer(Map.of(
-                "client.id", ledger.topic(), "transactional.id", ledger.topic(), "transaction.timeout.ms", 20_000));
+    private void write(SoakClients clients, Ledger ledger) throws Exception {
+        var producer = clients.producer(
+                Map.of("client.id", ledger.topic(), "transactional.id", ledger.topic(), "transaction.timeout.ms", (int)
+                        transactionTimeout.toMillis()));
         try {
             producer.initTransactions();
             producer.beginTransaction();
@@ -74,9 +74,8 @@ final class Visitors implements PeriodicThread.Task {
         }
     }
 
-    private void read(Ledger ledger) throws Exception {
+    private void read(SoakClients clients, Ledger ledger, String protocol) throws Exception {
         var reader = ledger.reader("group");
-        var protocol = visits % 2 == 0 ? "classic" : "consumer";
         try (var consumer = clients.consumer(Map.of("group.id", ledger.topic(), "group.protocol", protocol))) {
             consumer.subscribe(List.of(ledger.topic()));
             ConditionWait.until(Duration.ofMinutes(2), () -> {
@@ -89,7 +88,7 @@ final class Visitors implements PeriodicThread.Task {
     }
 
     /// @param alreadyDone the error that the client gets if it has repeated a request whose response was lost
-    private static void change(Future<?> result, Class<? extends KafkaException> alreadyDone) throws Exception {
+    static void change(Future<?> result, Class<? extends KafkaException> alreadyDone) throws Exception {
         try {
             result.get();
         } catch (ExecutionException e) {
@@ -98,6 +97,6 @@ final class Visitors implements PeriodicThread.Task {
     }
 
     String describe() {
-        return "%,d visitors, each with its own topic, group and transactional id".formatted(visits);
+        return "%,d visitors, each with its own topic, group and transactional id".formatted(visits.get());
     }
 }

@@ -1,7 +1,7 @@
-/// # faults.soak: a cluster under mixed traffic and faults, for hours
+/// # faults.soak: a cluster under mixed traffic and faults, for hours or for a shortened year
 ///
-/// Run by `testing/system-tests/soak`. Read [Soak] first. Each client has its own thread, and reports to a
-/// [Ledger]; the main thread disturbs the cluster and samples its resources.
+/// Run by `soak` and `year` in `testing/system-tests`. Read [Soak] or [Year] first. Each client has its own
+/// thread, and reports to a [Ledger]; the main thread disturbs the cluster and samples its resources.
 @NullMarked
 package io.millrace.faults.soak;
 

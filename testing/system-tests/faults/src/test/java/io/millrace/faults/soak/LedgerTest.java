@@ -42,6 +42,16 @@ class LedgerTest {
     }
 
     @Test
+    void aReplayHasToSeeWhatWasAcknowledgedFromItsFirstRecordOn() {
+        var replay = ledger.replay("replay", 1);
+        ledger.onAcknowledged(3);
+        replay.check();
+        assertEquals(Map.of(Anomaly.LOST, 1), findings.counts());
+        read(replay, "1");
+        assertTrue(replay.hasSeenAll());
+    }
+
+    @Test
     void everyReaderHasToSeeEveryRecord() {
         read(reader, "0 1");
         read(ledger.reader("late reader"), "0");
