@@ -6,14 +6,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Lists one page of the files of a [FolderStore], in the order of their keys. Hidden files are not objects.
 /// Belongs to the thread of one request.
 final class FolderListing {
+
+    /// A page, and the names that a batch may repeat: the prefixes of one name, of at most 255 characters.
+    private static final int BATCH_FILES = ObjectStore.MAX_LISTED + 300;
 
     private final Path root;
     private final String after;
@@ -34,8 +40,8 @@ final class FolderListing {
     /// As in a bucket, a folder exists only while it has objects.
     Listing folders(String prefix) throws IOException {
         var found = new ArrayList<Listing.Entry>();
-        for (var child : children(prefix)) {
-            if (found.size() > ObjectStore.MAX_LISTED) break;
+        var children = new Children(prefix);
+        while (found.size() <= ObjectStore.MAX_LISTED && children.next() instanceof Listing.Entry child) {
             if (!child.key().endsWith("/") || child.key().compareTo(after) <= 0) continue;
             var first = new ArrayList<Listing.Entry>();
             addObjects(child.key(), first, 1);
@@ -50,32 +56,69 @@ final class FolderListing {
     }
 
     private void addObjects(String prefix, List<Listing.Entry> found, int limit) throws IOException {
-        for (var child : children(prefix)) {
-            if (found.size() == limit) return;
+        var children = new Children(prefix);
+        while (found.size() < limit && children.next() instanceof Listing.Entry child) {
             if (child.key().endsWith("/")) addObjects(child.key(), found, limit);
             else found.add(child);
         }
     }
 
-    /// The files after `after`, and the directories that may have such files, whose keys end with `/`.
-    private List<Listing.Entry> children(String prefix) throws IOException {
-        var children = new ArrayList<Listing.Entry>();
-        try (var files = Files.newDirectoryStream(root.resolve(prefix))) {
-            for (var file : files) {
-                progress.advance();
-                var name = String.valueOf(file.getFileName());
-                if (name.startsWith(".") || name.equals("lost+found")) continue;
-                if (mayFollow(prefix + name + "/") || mayFollow(prefix + name))
-                    attributesOf(file)
-                            .map(attributes -> entryOf(prefix + name, attributes))
-                            .filter(entry -> mayFollow(entry.key()))
-                            .ifPresent(children::add);
-            }
-        } catch (NoSuchFileException | NotDirectoryException _) {
-            return List.of();
+    /// The files of a directory after `after`, and the directories that may have such files, whose keys end with
+    /// `/`. They are examined in batches, so that a page of a large directory does not examine and keep all its
+    /// files.
+    private final class Children {
+        private final String prefix;
+        private final ArrayDeque<Listing.Entry> batch = new ArrayDeque<>();
+
+        /// All keys up to this key have been in a batch.
+        private String passed = "";
+
+        private boolean isLastBatch;
+
+        Children(String prefix) {
+            this.prefix = prefix;
         }
-        children.sort(Comparator.comparing(Listing.Entry::key));
-        return children;
+
+        /// In the order of the keys; null after the last child.
+        Listing.@Nullable Entry next() throws IOException {
+            while (batch.isEmpty() && !isLastBatch) readBatch();
+            return batch.poll();
+        }
+
+        /// The key of a directory is greater than its name, so it may have to wait for the next batch.
+        private void readBatch() throws IOException {
+            var files = nextFiles();
+            isLastBatch = files.size() < BATCH_FILES;
+            var entries = new TreeMap<String, Listing.Entry>();
+            for (var file : files.entrySet()) {
+                progress.advance();
+                attributesOf(file.getValue())
+                        .map(attributes -> entryOf(file.getKey(), attributes))
+                        .filter(entry -> mayFollow(entry.key()))
+                        .ifPresent(entry -> entries.put(entry.key(), entry));
+            }
+            var unseen = entries.tailMap(passed, false);
+            batch.addAll((isLastBatch ? unseen : unseen.headMap(files.lastKey(), true)).values());
+            if (!isLastBatch) passed = files.lastKey();
+        }
+
+        /// The files with the next names, by their keys without a slash.
+        private NavigableMap<String, Path> nextFiles() throws IOException {
+            var next = new TreeMap<String, Path>();
+            try (var files = Files.newDirectoryStream(root.resolve(prefix))) {
+                for (var file : files) {
+                    progress.advance();
+                    var name = String.valueOf(file.getFileName());
+                    if (name.startsWith(".") || name.equals("lost+found")) continue;
+                    var asFolder = prefix + name + "/";
+                    if (mayFollow(asFolder) && asFolder.compareTo(passed) > 0) next.put(prefix + name, file);
+                    if (next.size() > BATCH_FILES) next.pollLastEntry();
+                }
+            } catch (NoSuchFileException | NotDirectoryException _) {
+                next.clear();
+            }
+            return next;
+        }
     }
 
     private boolean mayFollow(String key) {

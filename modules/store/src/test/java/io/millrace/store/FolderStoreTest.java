@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,36 @@ class FolderStoreTest extends ObjectStoreContract {
         }
         assertFalse(Files.getPosixFilePermissions(directory.resolve("backups/key"))
                 .contains(PosixFilePermission.OTHERS_READ));
+    }
+
+    /// Examining a link to itself fails, which shows that the page has not examined it.
+    @Test
+    void aPageOfALargeFolderDoesNotExamineAllItsFiles() throws IOException {
+        for (int i = 0; i < 2_000; i++) Files.createFile(directory.resolve("%04d".formatted(i)));
+        Files.createSymbolicLink(directory.resolve("last"), Path.of("last"));
+        var page = new FolderListing(directory, "0099", new RequestProgress(() -> 0)).objects("");
+        assertEquals("1099", page.lastKey());
+    }
+
+    /// The folder `a` is among the first names, but its key `a/` follows the keys of all files.
+    @Test
+    void aFolderKeepsItsPlaceAmongManyFiles() throws IOException {
+        var keys = new ArrayList<String>();
+        for (int i = 0; i < 2_700; i++) keys.add("a-%04d".formatted(i));
+        keys.addAll(List.of("a/file", "b"));
+        Files.createDirectory(directory.resolve("a"));
+        for (var key : keys) Files.createFile(directory.resolve(key));
+        var progress = new RequestProgress(() -> 0);
+        var listed = new ArrayList<String>();
+        Listing page;
+        do {
+            page = new FolderListing(directory, listed.isEmpty() ? "" : listed.getLast(), progress).objects("");
+            page.entries().forEach(entry -> listed.add(entry.key()));
+        } while (page.hasMore());
+        assertEquals(keys, listed);
+        assertEquals(
+                List.of(new Listing.Entry("a/", 0)),
+                new FolderListing(directory, "", progress).folders("").entries());
     }
 
     @Test
