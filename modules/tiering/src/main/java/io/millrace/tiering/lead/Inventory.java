@@ -16,14 +16,15 @@ import io.millrace.tiering.garbage.IdSet;
 import io.millrace.tiering.garbage.Reading;
 import io.millrace.tiering.garbage.RestoreNotes;
 import io.millrace.tiering.garbage.Verdict;
+import io.millrace.tiering.read.NamedObjects;
 import io.millrace.tiering.read.StoredObjects;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// Compares the objects of a partition with what its leader knows. Changes nothing. The listing only says what to
@@ -39,13 +40,13 @@ final class Inventory {
     private final Map<Listing.Entry, Verdict.Writer> unnamed = new LinkedHashMap<>();
     private Reading<IdSet> namedSet = new Reading.Unreadable<>("the manifest is missing or corrupt");
     private RestoreNotes restore = RestoreNotes.NONE;
-    private Optional<StoredObjects.Contents> named = Optional.empty();
+    private Optional<NamedObjects> named = Optional.empty();
 
     /// The leader epochs of the offsets before [#storedEnd]. The log knows the later epochs.
     private EpochHistory storedEpochs = new EpochHistory();
 
     private long storedEnd;
-    private Set<ObjectId> missing = Set.of();
+    private boolean hasMissing;
     private boolean hasUnknownRecords;
     private boolean awaitsUpload;
 
@@ -61,8 +62,7 @@ final class Inventory {
     static Task<Inventory> take(StoreAccess access, Leadership leadership, long endedIds) {
         var inventory = new Inventory(access, leadership, endedIds);
         long replaceableMs = access.deletionDueMs();
-        var listed = inventory.loadNamed().then(_ -> inventory.stored.list());
-        return listed.then(inventory::compare).then(_ -> inventory.confirm(replaceableMs));
+        return inventory.loadNamed().then(_ -> inventory.compare()).then(_ -> inventory.confirm(replaceableMs));
     }
 
     /// What an inventory would find after a repair, apart from the objects that the repair writes.
@@ -71,41 +71,43 @@ final class Inventory {
         inventory.storedEpochs = EpochHistory.of(repair.epochs());
         inventory.storedEnd = repair.endOffset();
         var kept = IdSet.of(repair.objects().stream().map(RemoteObject::id));
-        return inventory
-                .stored
-                .list()
-                .then(listed -> inventory.classifyUnnamed(listed, kept))
-                .map(_ -> inventory);
+        return inventory.listUnnamed(kept).then(inventory::classifyUnnamed).map(_ -> inventory);
     }
 
     private Task<?> loadNamed() {
         var summary = remote.objects();
         if (summary == null) return Task.done();
-        return stored.contents(summary.manifest()).onSuccess(contents -> {
-            named = contents;
-            contents.ifPresent(
-                    found -> storedEpochs = EpochHistory.of(found.manifest().epochs()));
-            storedEnd = remote.endOffset();
-        });
+        return NamedObjects.read(stored, summary.manifest(), remote.startOffset())
+                .onSuccess(contents -> {
+                    named = contents;
+                    contents.ifPresent(found -> storedEpochs = EpochHistory.of(found.epochs()));
+                    storedEnd = remote.endOffset();
+                });
     }
 
-    private Task<?> compare(Map<String, Long> listed) {
+    private Task<?> compare() {
         if (lacksManifest()) return Task.done();
-        var needed = Manifest.objectsFrom(
-                named.map(StoredObjects.Contents::objects).orElse(List.of()), remote.startOffset());
-        return stored.missing(needed, listed).then(absent -> {
-            missing = absent;
-            return classifyUnnamed(listed, IdSet.of(namedIds()));
-        });
+        return listUnnamed(IdSet.of(namedIds()))
+                .then(entries -> named.map(objects -> objects.hasMissing(stored))
+                        .orElseGet(() -> Task.of(false))
+                        .then(isMissing -> {
+                            hasMissing = isMissing;
+                            return classifyUnnamed(entries);
+                        }));
     }
 
-    private Task<?> classifyUnnamed(Map<String, Long> listed, IdSet ids) {
+    private Task<List<Listing.Entry>> listUnnamed(IdSet ids) {
         namedSet = new Reading.Present<>(ids);
         var evidence = evidence();
-        var entries = listed.entrySet().stream()
-                .map(entry -> new Listing.Entry(entry.getKey(), entry.getValue()))
-                .filter(entry -> !evidence.isNamed(idOf(entry)))
-                .toList();
+        var entries = new ArrayList<Listing.Entry>();
+        return stored.forEachListed((id, entry) -> {
+                    named.ifPresent(objects -> objects.onListed(id, entry));
+                    if (!evidence.isNamed(id)) entries.add(entry);
+                })
+                .map(_ -> entries);
+    }
+
+    private Task<?> classifyUnnamed(List<Listing.Entry> entries) {
         boolean areAllOwn = entries.stream().map(Inventory::idOf).allMatch(leadership.ids()::contains);
         var read = areAllOwn ? Task.of(RestoreNotes.NONE) : new RestoreNotes.Reader(access).read(leadership.id());
         return read.then(RestoreNotes::requireReadable).then(notes -> {
@@ -172,7 +174,7 @@ final class Inventory {
     }
 
     Stream<ObjectId> namedIds() {
-        return named.stream().flatMap(StoredObjects.Contents::ids);
+        return named.stream().flatMap(NamedObjects::ids);
     }
 
     /// Then nothing is known about the other objects.
@@ -181,7 +183,7 @@ final class Inventory {
     }
 
     boolean isComplete() {
-        return !lacksManifest() && missing.isEmpty();
+        return !lacksManifest() && !hasMissing;
     }
 
     boolean hasUnknownRecords() {

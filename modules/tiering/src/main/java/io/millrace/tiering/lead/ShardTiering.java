@@ -87,7 +87,8 @@ public final class ShardTiering implements WakeSchedule.Duty {
     private volatile long uploadLagMs;
 
     public ShardTiering(StoreAccess access, Shared shared) {
-        var manifests = new Manifests(access, shared.loopCount());
+        var manifests =
+                new Manifests(access.store(), access.loop(), access.config().sizes(), shared.loopCount());
         var downloads = new Downloads(access, shared.downloadRate(), shared.downloadPace(), shared.loopCount());
         this.access = access;
         var objectWriter = new ObjectWriter(access, shared.uploadRate(), shared.uploadPace());

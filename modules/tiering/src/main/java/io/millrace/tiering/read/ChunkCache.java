@@ -3,6 +3,8 @@ package io.millrace.tiering.read;
 import io.millrace.log.read.LogSlice;
 import io.millrace.replica.RemoteReader;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.format.Chunk;
 import io.millrace.tiering.format.ChunkLocation;
 import java.io.IOException;
 import java.util.HashSet;
@@ -31,6 +33,10 @@ final class ChunkCache {
 
     /// A small chunk counts as this part of a full chunk, which limits the number of open files.
     private static final int SMALLEST_PART = 4;
+
+    /// Aborted transactions are on the heap. So many count as a full chunk, which limits their heap to a fortieth
+    /// of the cache's size.
+    private static final int ABORTED_PER_CHUNK = 2_048;
 
     /// A single reader leaves this part of the cache behind it.
     private static final int FINISHED_PART = 16;
@@ -199,7 +205,13 @@ final class ChunkCache {
     }
 
     private long weight(ChunkLocation location) {
-        return Math.max(location.chunk().sizeBytes(), access.config().sizes().chunkBytes() / SMALLEST_PART);
+        return weight(location.chunk(), access.config().sizes());
+    }
+
+    /// How much of the cache a chunk takes.
+    static long weight(Chunk chunk, TieringConfig.Sizes sizes) {
+        long ofAborted = (long) chunk.abortedCount() * sizes.chunkBytes() / ABORTED_PER_CHUNK;
+        return Math.max(Math.max(chunk.sizeBytes(), ofAborted), sizes.chunkBytes() / SMALLEST_PART);
     }
 
     /// Any thread.

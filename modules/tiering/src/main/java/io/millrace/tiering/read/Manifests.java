@@ -4,9 +4,10 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
+import io.millrace.store.ObjectStore;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.ManifestCodec;
 import io.millrace.tiering.format.Page;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -33,7 +35,8 @@ public final class Manifests {
     /// A manifest, or a stored page as a manifest with that page alone.
     private record Kept(Manifest manifest, int entries) {}
 
-    private final StoreAccess access;
+    private final ObjectStore store;
+    private final Executor loop;
     private final int maxEntries;
     private final Permits downloads = new Permits(MAX_DOWNLOADS);
     private final LinkedHashMap<ObjectRef, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
@@ -41,9 +44,9 @@ public final class Manifests {
     private long entries;
 
     /// @param loopCount the number of event loops
-    public Manifests(StoreAccess access, int loopCount) {
-        this.access = access;
-        var sizes = access.config().sizes();
+    public Manifests(ObjectStore store, Executor loop, TieringConfig.Sizes sizes, int loopCount) {
+        this.store = store;
+        this.loop = loop;
         this.maxEntries =
                 MAX_FULL_PAGES * sizes.pageObjects() * (1 + sizes.objectBytes() / sizes.chunkBytes()) / loopCount;
     }
@@ -95,9 +98,7 @@ public final class Manifests {
     }
 
     private Task<ByteBuffer> download(PartitionId partition, ObjectRef ref, ObjectKeys.Kind kind) {
-        return downloads.run(
-                1,
-                () -> access.store().get(ObjectKeys.of(partition, ref.id(), kind), 0, ref.sizeBytes(), access.loop()));
+        return downloads.run(1, () -> store.get(ObjectKeys.of(partition, ref.id(), kind), 0, ref.sizeBytes(), loop));
     }
 
     /// Keeps a manifest, such as one that this node has just written.

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Task;
+import io.millrace.store.Listing;
 import io.millrace.store.ObjectStore;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -53,12 +55,18 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
 
     /// The sizes of the objects that nodes have written, by key. A listing may lack objects.
     public Task<NavigableMap<String, Long>> list() {
-        return store.listAll(ObjectKeys.prefix(partition), loop).map(entries -> {
-            var sizes = new TreeMap<String, Long>();
-            for (var entry : entries)
-                if (ObjectKeys.partitionOf(entry.key()).equals(Optional.of(partition))
-                        && ObjectKeys.idOf(entry.key()).isPresent()) sizes.put(entry.key(), entry.sizeBytes());
-            return sizes;
+        var sizes = new TreeMap<String, Long>();
+        return forEachListed((_, entry) -> sizes.put(entry.key(), entry.sizeBytes()))
+                .map(_ -> sizes);
+    }
+
+    /// Passes the objects of [#list] to `step` with their ids, in the order of their keys.
+    public Task<?> forEachListed(BiConsumer<ObjectId, Listing.Entry> step) {
+        return store.forEachPage(ObjectKeys.prefix(partition), loop, page -> {
+            for (var entry : page.entries())
+                if (ObjectKeys.partitionOf(entry.key()).equals(Optional.of(partition)))
+                    ObjectKeys.idOf(entry.key()).ifPresent(id -> step.accept(id, entry));
+            return Task.done();
         });
     }
 
@@ -97,7 +105,7 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
                 .map(bytes -> new ObjectRef(manifest, bytes.remaining(), ChunkContent.crc(bytes)));
     }
 
-    private Task<List<RemoteObject>> objects(Page page) {
+    public Task<List<RemoteObject>> objects(Page page) {
         return switch (page) {
             case Page.Inline inline -> Task.of(inline.objects());
             case Page.Stored(var ref, var _) ->
@@ -127,10 +135,15 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
         return Task.forEach(objects, object -> {
                     var key = key(object.id(), ObjectKeys.Kind.LOG);
                     if (listed.getOrDefault(key, 0L) >= object.sizeBytes()) return Task.done();
-                    return ConfirmedRead.find(() -> store.get(key, object.sizeBytes() - 1, 1, loop))
-                            .map(lastByte -> lastByte.isPresent() || missing.add(object.id()));
+                    return has(object.id(), object.sizeBytes()).map(isThere -> isThere || missing.add(object.id()));
                 })
                 .map(_ -> missing);
+    }
+
+    /// Whether the store has an object with records of at least this size.
+    Task<Boolean> has(ObjectId id, long sizeBytes) {
+        return ConfirmedRead.find(() -> store.get(key(id, ObjectKeys.Kind.LOG), sizeBytes - 1, 1, loop))
+                .map(Optional::isPresent);
     }
 
     public String key(ObjectId id, ObjectKeys.Kind kind) {

@@ -14,6 +14,7 @@ import io.millrace.tiering.garbage.IdSet;
 import io.millrace.tiering.garbage.Reading;
 import io.millrace.tiering.garbage.RestoreNotes;
 import io.millrace.tiering.garbage.Verdict;
+import io.millrace.tiering.read.NamedObjects;
 import io.millrace.tiering.read.StoredObjects;
 import io.millrace.tiering.write.WriteContext;
 import java.util.function.Consumer;
@@ -84,12 +85,13 @@ final class OrphanSearch {
         var summary = current.objects();
         if (summary == null) return Task.of(new Reading.Absent<>());
         if (current.equals(remote)) return Task.of(named);
-        return new StoredObjects(access, partition).contents(summary.manifest()).map(contents -> {
-            remote = current;
-            named = contents.isEmpty()
-                    ? new Reading.Unreadable<>("the manifest is missing or corrupt")
-                    : new Reading.Present<>(IdSet.of(contents.get().ids()));
-            return named;
-        });
+        return NamedObjects.read(new StoredObjects(access, partition), summary.manifest(), current.startOffset())
+                .map(contents -> {
+                    remote = current;
+                    named = contents.isEmpty()
+                            ? new Reading.Unreadable<>("the manifest is missing or corrupt")
+                            : new Reading.Present<>(IdSet.of(contents.get().ids()));
+                    return named;
+                });
     }
 }

@@ -71,9 +71,10 @@ final class Reconciliation {
         warnOfHistory();
         warnOfGroups();
         var positions = recent.cuts().positionsOverTime();
-        var ended = Task.forEachConcurrently(
+        var ended = LogTurns.forEach(
                 List.copyOf(logs.values()),
                 LOGS_AT_A_TIME,
+                RestoredLog::remote,
                 log -> end(log, positions.getOrDefault(log.stored().partition(), List.of())));
         return ended.then(_ -> Task.forEach(
                         List.copyOf(recent.delayLogs().entrySet()),
@@ -93,9 +94,10 @@ final class Reconciliation {
                 .flatMap(set -> set.partitions().keySet().stream()));
         if (!topics.isEmpty())
             warnings.add("transactions are incomplete until their cluster has uploaded the rest: " + topics);
-        return Task.forEachConcurrently(
+        return LogTurns.forEach(
                         List.copyOf(logs.values()),
                         LOGS_AT_A_TIME,
+                        RestoredLog::remote,
                         log -> new LogEnding(backup, log, null).runReadOnly())
                 .map(_ -> backup);
     }

@@ -59,9 +59,10 @@ public record RestorePlan(
     public static Task<RestorePlan> of(
             Backup backup, Predicate<Topic> isWanted, ObjectStore store, Executor loop, boolean isReadOnly) {
         var logs = new LinkedHashMap<PartitionId, RestoredLog>();
-        var searched = Task.forEachConcurrently(
+        var searched = LogTurns.forEach(
                 Backup.partitions(backup.image(), isWanted),
                 PARTITIONS_AT_A_TIME,
+                backup.image().remoteLogs()::of,
                 partition -> IntactLogSearch.run(new StoredObjects(store, loop, partition), backup.image(), !isReadOnly)
                         .map(log -> logs.put(partition, log) == null));
         return searched.then(_ -> {
@@ -120,9 +121,10 @@ public record RestorePlan(
         var topics = Stream.concat(deleted, restored).mapToLong(IdSet::idOf);
         var note = new Notes(store, loop, clusterId).keptTopics();
         return note.write(new IdSet(LongStream.concat(LongStream.of(0), topics)))
-                .then(_ -> Task.forEachConcurrently(
+                .then(_ -> LogTurns.forEach(
                         List.copyOf(logs.values()),
                         Reconciliation.LOGS_AT_A_TIME,
+                        RestoredLog::remote,
                         log -> log.write(clusterId, !isCompacted(log.stored().partition()))));
     }
 

@@ -7,8 +7,10 @@ import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.Failure;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.Task;
 import io.millrace.store.ObjectBody;
+import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.format.ChunkContent;
@@ -28,8 +30,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +55,8 @@ public final class RestoredLog {
     private RemoteLog remote;
     private @Nullable Completeness completeness;
 
-    /// Null while the manifest is in the store.
-    private StoredObjects.@Nullable Contents replacement;
+    /// Whether the manifest and its pages are among the new objects.
+    private boolean isReplaced;
 
     /// @param highestEpoch of the partition in the backup, and of all its objects
     RestoredLog(StoredObjects stored, RemoteLog remote, int highestEpoch) {
@@ -64,9 +68,31 @@ public final class RestoredLog {
     /// Empty if the partition has no objects, or its manifest is lost.
     public Task<Optional<StoredObjects.Contents>> contents() {
         var summary = remote.objects();
-        return summary == null || replacement != null
-                ? Task.of(Optional.ofNullable(replacement))
-                : stored.contents(summary.manifest());
+        if (summary == null) return Task.of(Optional.empty());
+        var ref = summary.manifest();
+        if (!isReplaced) return stored.contents(ref);
+        return planned(ref, ObjectKeys.Kind.MANIFEST)
+                .tryMap(bytes -> ManifestCodec.decode(bytes, ref))
+                .then(manifest -> objectsOf(manifest.pages(), this::plannedObjects)
+                        .map(objects -> Optional.of(new StoredObjects.Contents(ref, manifest, objects))));
+    }
+
+    private Task<List<RemoteObject>> plannedObjects(Page page) {
+        return page instanceof Page.Stored(var ref, var _)
+                ? planned(ref, ObjectKeys.Kind.PAGE).tryMap(bytes -> ManifestCodec.decodePage(bytes, ref))
+                : stored.objects(page);
+    }
+
+    private Task<ByteBuffer> planned(ObjectRef ref, ObjectKeys.Kind kind) {
+        return Objects.requireNonNull(newObjects.get(stored.key(ref.id(), kind)))
+                .get()
+                .map(ByteBuffer::wrap);
+    }
+
+    private static Task<List<RemoteObject>> objectsOf(List<Page> pages, Function<Page, Task<List<RemoteObject>>> read) {
+        var objects = new ArrayList<RemoteObject>();
+        return Task.forEach(pages, page -> read.apply(page).map(objects::addAll))
+                .map(_ -> objects);
     }
 
     /// The objects with records from the start offset on.
@@ -101,36 +127,64 @@ public final class RestoredLog {
     /// @param objects consecutive; may be empty
     /// @param epochs  those of other offsets are left out
     void replace(List<RemoteObject> objects, List<EpochHistory.Entry> epochs) {
+        replace(objects, epochs, null);
+    }
+
+    /// The same, but with less memory for the objects that stay as they are.
+    ///
+    /// @param before the current [#contents]
+    void replace(List<RemoteObject> objects, List<EpochHistory.Entry> epochs, StoredObjects.@Nullable Contents before) {
+        var inStore = isReplaced ? null : before;
+        isReplaced = !objects.isEmpty();
         newObjects.keySet().removeIf(key -> !ObjectKeys.Kind.LOG.matches(key));
         if (objects.isEmpty()) {
-            replacement = null;
             remote = new RemoteLog(remote.version(), remote.startOffset(), null);
             return;
         }
         var totals = Totals.of(objects);
         var offsets = totals.offsets();
-        var manifest = new Manifest(pagesOf(objects), EpochHistory.of(epochs).within(offsets));
+        var manifest =
+                new Manifest(pagesOf(objects, inStore), EpochHistory.of(epochs).within(offsets));
         var ref = add(ObjectKeys.Kind.MANIFEST, ManifestCodec.encode(manifest));
         var uncompacted = new ManifestSummary.Compaction(
                 offsets.first(), totals.bytes(), objects.getFirst().times().firstAppendMs(), totals.purgeMs());
-        replacement = new StoredObjects.Contents(ref, manifest, List.copyOf(objects));
         var summary = manifest.summary(ref, manifest.epochOf(offsets.end() - 1), uncompacted);
         remote = new RemoteLog(remote.version(), Math.max(remote.startOffset(), offsets.first()), summary);
     }
 
-    private List<Page> pagesOf(List<RemoteObject> objects) {
+    private List<Page> pagesOf(List<RemoteObject> objects, StoredObjects.@Nullable Contents inStore) {
         int size = TieringConfig.Sizes.DEFAULT.pageObjects();
         var pages = new ArrayList<Page>();
         for (int first = 0; first < objects.size(); first += size) {
             var page = Page.Inline.of(objects.subList(first, Math.min(first + size, objects.size())));
             boolean isInner = first > 0 && first + size < objects.size();
-            pages.add(
-                    isInner
-                            ? new Page.Stored(
-                                    add(ObjectKeys.Kind.PAGE, ManifestCodec.encodePage(page.objects())), page.totals())
-                            : page);
+            pages.add(isInner ? new Page.Stored(addPage(page, inStore), page.totals()) : page);
         }
         return pages;
+    }
+
+    /// The plans of all partitions are in memory at once. So a page whose objects are in stored pages is not kept,
+    /// but made from these pages again.
+    private ObjectRef addPage(Page.Inline page, StoredObjects.@Nullable Contents inStore) {
+        var bytes = ManifestCodec.encodePage(page.objects());
+        if (inStore == null) return add(ObjectKeys.Kind.PAGE, bytes);
+        var offsets = page.totals().offsets();
+        var sources = inStore.manifest().pagesFrom(offsets.first()).stream()
+                .takeWhile(source -> source.totals().offsets().first() < offsets.end())
+                .toList();
+        if (!sources.stream().allMatch(Page.Stored.class::isInstance)
+                || !within(inStore.objects(), offsets).equals(page.objects())) return add(ObjectKeys.Kind.PAGE, bytes);
+        return add(
+                ObjectKeys.Kind.PAGE,
+                bytes,
+                () -> ConfirmedRead.run(() -> objectsOf(sources, stored::objects))
+                        .map(objects -> ManifestCodec.encodePage(within(objects, offsets))));
+    }
+
+    private static List<RemoteObject> within(List<RemoteObject> objects, OffsetRange offsets) {
+        return Manifest.objectsFrom(objects, offsets.first()).stream()
+                .takeWhile(object -> object.offsets().first() < offsets.end())
+                .toList();
     }
 
     /// Plans a new object. No leader has its epoch, and its nonce follows from its bytes.
@@ -179,7 +233,7 @@ public final class RestoredLog {
 
     /// The manifest and pages of the backup stay, so that it can be restored again.
     private Stream<ObjectId> adoptedIds(StoredObjects.Contents contents) {
-        return replacement == null
+        return !isReplaced
                 ? contents.objects().stream().map(RemoteObject::id)
                 : contents.ids().filter(id -> !shortened.contains(id));
     }

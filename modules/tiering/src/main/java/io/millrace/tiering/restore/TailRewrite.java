@@ -61,7 +61,7 @@ final class TailRewrite {
                 // mirrors of the lost cluster have other batches at these offsets
                 epochs.add(new EpochHistory.Entry(log.restoreEpoch(), end));
             }
-            log.replace(objects, epochs);
+            log.replace(objects, epochs, contents);
         });
     }
 

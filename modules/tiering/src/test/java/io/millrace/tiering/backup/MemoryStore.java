@@ -14,9 +14,9 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /// An object store in memory, whose requests complete at once. A listing has one entry per page.
-final class MemoryStore implements ObjectStore {
+public final class MemoryStore implements ObjectStore {
 
-    final TreeMap<String, byte[]> objects = new TreeMap<>();
+    public final TreeMap<String, byte[]> objects = new TreeMap<>();
 
     /// Changes what a PUT stores.
     UnaryOperator<byte[]> onPut = bytes -> bytes;
