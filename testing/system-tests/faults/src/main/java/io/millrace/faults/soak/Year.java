@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Lets a cluster live through a year of short days, and reports whether it has aged.
 final class Year {
@@ -28,6 +29,7 @@ final class Year {
     private final List<Future<?>> tasks = new ArrayList<>();
     private final YearCluster cluster;
     private final ShortDays days;
+    private final Path out;
     private final YearTraffic traffic;
     private final DailyUsers users;
     private final YearSamples samples;
@@ -44,6 +46,7 @@ final class Year {
     private Year(YearCluster cluster, ShortDays days, Path out) throws Exception {
         this.cluster = cluster;
         this.days = days;
+        this.out = out;
         var admin = cluster.administrator();
         traffic = new YearTraffic(cluster, days, findings);
         users = new DailyUsers(admin, cluster.password());
@@ -86,9 +89,13 @@ final class Year {
             findings.add(Anomaly.CLIENT_ENDED, "day " + day + ": " + e);
         }
         for (var node : cluster.nodes()) if (!node.isAlive()) findings.add(Anomaly.NODE_ENDED, node.name());
-        lines.addAll(samples.describe());
-        lines.addAll(findings.lines());
+        lines.addAll(report());
         return lines;
+    }
+
+    private List<String> report() {
+        return Stream.concat(samples.describe().stream(), findings.lines().stream())
+                .toList();
     }
 
     /// The third and the twelfth month have the same place in their quarters, so that they can be compared.
@@ -120,6 +127,7 @@ final class Year {
     private void sample(int day) throws Exception {
         awaitTasks(0);
         var line = samples.sample(day);
+        Files.write(out.resolve("report.txt"), report());
         System.out.printf(
                 "%tT day %d: %s%s%n",
                 System.currentTimeMillis(), day, line, findings.isEmpty() ? "" : "; " + findings.counts());

@@ -4,6 +4,7 @@ import io.millrace.faults.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -33,6 +34,11 @@ final class YearSamples {
 
     /// The parts of a path that differ between files of one kind: ids, offsets and numbers.
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{8,}|[0-9]+");
+
+    private static final Pattern SEGMENT_OF_DELAYS = Pattern.compile("__delayed_records-\\d+/\\d+\\..*");
+
+    /// Delivered records stay in their log for a good ten minutes, which no setting shortens.
+    private static final Duration DELAY_LOG_KEPT = Duration.ofMinutes(13);
 
     private final Trends trends = new Trends();
     private final List<Map<Trends.Measure, Census>> censuses = new ArrayList<>();
@@ -64,7 +70,7 @@ final class YearSamples {
         Files.writeString(out.resolve("heap-%03d.txt".formatted(day)), histogram);
         var heap = Census.ofHistogram(histogram);
         if (heap.total() == 0) throw new IOException("jcmd has printed no histogram: " + histogram);
-        var files = Census.ofFiles(node.data(), YearSamples::kind);
+        var files = Census.ofFiles(node.data(), this::fileKind).filter(kind -> !kind.isEmpty());
         var objects = Census.ofFiles(bucket, this::objectKind).filter(kind -> !kind.isEmpty());
         Predicate<String> isKept = kind -> YearTraffic.KEPT_TOPICS.stream().anyMatch(kind::contains);
         var expiringFiles = files.filter(isKept.negate());
@@ -99,6 +105,13 @@ final class YearSamples {
 
     private static String kind(String path) {
         return NUMBER.matcher(path).replaceAll("N");
+    }
+
+    /// Recent segments of delayed records have no kind.
+    private String fileKind(String path) {
+        if (!SEGMENT_OF_DELAYS.matcher(path).matches()) return kind(path);
+        long writtenMs = node.data().resolve(path).toFile().lastModified();
+        return System.currentTimeMillis() - writtenMs < DELAY_LOG_KEPT.toMillis() ? "" : kind(path);
     }
 
     /// MinIO keeps each object in a folder with a file `xl.meta`. Other files have no kind.

@@ -69,8 +69,9 @@ final class YearTraffic {
         jobs = readers.ledger("soak.jobs", false);
         cluster.run("queue create " + jobs.topic() + " --partitions 1 --retries 9 --max-backoff 1s --lock 15s");
 
-        for (var ledger : List.of(audit, events, delayed)) readers.readInGroup(ledger, "consumer");
-        for (var ledger : List.of(archive, transactions, updates)) readers.readInGroup(ledger, "classic");
+        // Only visitors use the newer protocol. Its client can fail in a poll during which a leader changes.
+        for (var ledger : List.of(audit, archive, events, transactions, delayed, updates))
+            readers.readInGroup(ledger, "classic");
         readers.start("worker", new QueueWorker(clients, jobs));
 
         var latency = new WriteLatency();
