@@ -28,8 +28,9 @@ public record ShareCoordinatorConfig(
     }
 
     /// Kafka's default of 500 updates. A log is replayed in less than a second, and states take 100 MB at most.
+    /// Few records are enough for pruning, because each record of a quiet queue may keep a segment of its own.
     public static ShareCoordinatorConfig defaults() {
-        return new ShareCoordinatorConfig(500, 10_000, 2_000, 100_000, 1_000_000, 5_000);
+        return new ShareCoordinatorConfig(500, 10_000, 20, 100_000, 1_000_000, 5_000);
     }
 
     public ShareCoordinatorConfig withUpdatesPerSnapshot(int updates) {
