@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.quorum.ratis.RatisConfig;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -30,6 +31,11 @@ class RatisVotersTest extends VotersContract {
     protected VotersEnvironment world() {
         voters = new RatisVoters(dir);
         return voters;
+    }
+
+    @Override
+    protected int preservedEntries() {
+        return RatisConfig.ENTRIES_PER_SNAPSHOT;
     }
 
     /// Ratis reports the start and the end of a leadership on different threads.

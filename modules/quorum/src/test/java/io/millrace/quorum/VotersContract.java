@@ -34,6 +34,11 @@ public abstract class VotersContract {
     /// A new environment, without a log.
     protected abstract VotersEnvironment world();
 
+    /// How many entries a log keeps although a snapshot has them.
+    protected int preservedEntries() {
+        return 0;
+    }
+
     @BeforeEach
     void begin() {
         world = world();
@@ -162,15 +167,16 @@ public abstract class VotersContract {
         away.log().close();
         voters.remove(away);
         var expected = new ArrayList<>(List.of("before"));
-        for (int round = 0; round < 3; round++) {
-            expected.add("round " + round);
-            commit("round " + round);
+        for (int i = 0; i < preservedEntries() + 3; i++) {
+            expected.add("missed " + i);
+            commit("missed " + i);
+            if (i != 0 && i < preservedEntries()) continue;
             untilAllRead(expected);
             restartAll();
         }
         var back = open(away.node());
         untilAllRead(expected);
-        assertTrue(back.reader().events().contains("installed 4"), () -> "no snapshot: " + back);
+        assertTrue(back.reader().events().contains("installed " + expected.size()), () -> "no snapshot: " + back);
     }
 
     @Test

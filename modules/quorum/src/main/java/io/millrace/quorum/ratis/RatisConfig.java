@@ -11,7 +11,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /// The settings of Apache Ratis, for a small log with few writes.
-final class RatisConfig {
+public final class RatisConfig {
 
     /// The maximum size of an entry: enough for a hundred thousand changed partitions.
     static final int MAX_ENTRY_BYTES = 4 << 20;
@@ -20,7 +20,11 @@ final class RatisConfig {
     private static final int ENTRY_OVERHEAD_BYTES = 4096;
 
     /// A snapshot is taken after this many entries, and when the log is closed.
-    private static final long ENTRIES_PER_SNAPSHOT = 10_000;
+    public static final int ENTRIES_PER_SNAPSHOT = 2_000;
+
+    /// Ratis keeps the entries of the open segment in the heap, at several times their size, and a snapshot frees
+    /// only closed segments. A larger entry exceeds this size.
+    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("256KB");
 
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -47,8 +51,8 @@ final class RatisConfig {
         int entry = MAX_ENTRY_BYTES + ENTRY_OVERHEAD_BYTES;
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entry));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entry + 8));
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT_SIZE);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SEGMENT_SIZE);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
         // These entries would store the commit index; the next leader determines it anyway.
@@ -60,6 +64,8 @@ final class RatisConfig {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, ENTRIES_PER_SNAPSHOT);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+        // With these entries on the disk, a start can pass over a damaged snapshot and use the previous snapshot.
+        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, ENTRIES_PER_SNAPSHOT);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 

@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -150,6 +151,22 @@ class RatisMetadataLogTest extends MetadataLogContract {
         }
     }
 
+    /// Ratis keeps the entries of its open segment in the heap, and an index of all entries that it has not deleted.
+    @Test
+    void aLongRunKeepsOnlyTheEntriesSinceThePreviousSnapshot() throws IOException {
+        var reader = new RecordingReader(loop);
+        var log = lead(reader);
+        var entries = Collections.nCopies(RatisConfig.ENTRIES_PER_SNAPSHOT / 10, "x".repeat(200));
+        for (int i = 0; i < 25; i++) proposeAll(log, entries).forEach(loop::await);
+        log.close();
+        assertEquals(List.of(), files("log_(inprogress_)?0.*"));
+
+        damageNewestSnapshot((_, digest) -> Files.delete(digest));
+        var again = new RecordingReader(loop);
+        lead(again);
+        loop.until(() -> again.entries().size() == 25 * entries.size());
+    }
+
     private void damageNewestSnapshot(Damage damage) throws IOException {
         var snapshot =
                 RatisSnapshotFile.listIn(files("sm").getFirst()).getFirst().path();
@@ -160,7 +177,7 @@ class RatisMetadataLogTest extends MetadataLogContract {
     void withoutAnySnapshotTheMessageSaysWhatToDo() throws IOException {
         while (!files("log_(inprogress_)?0.*").isEmpty() || files("log_.*").isEmpty()) {
             var log = lead(new RecordingReader(loop));
-            loop.await(log.propose(bytes("some"), loop));
+            proposeAll(log, numbered(0, RatisConfig.ENTRIES_PER_SNAPSHOT)).forEach(loop::await);
             log.close(); // deletes the entries that are in the snapshot, sooner or later
         }
         for (var digest : files("snapshot.*md5")) Files.delete(digest);
