@@ -110,6 +110,15 @@ final class ChunkIndex {
                 .toList();
     }
 
+    /// The first part that begins in this range, and in which records may wait for a partition with one of these
+    /// [bits][TargetPartition#bit]; null for none.
+    @Nullable
+    LogChunk firstWaitingIn(OffsetRange range, long targetBits) {
+        for (var chunk : chunks.subMap(range.first(), range.end()).values())
+            if (!chunk.isDone() && (chunk.targets & targetBits) != 0) return chunk;
+        return null;
+    }
+
     boolean isWaiting(long offset) {
         var chunk = chunkOf(offset);
         return chunk != null && chunk.isWaiting(offset);
@@ -196,16 +205,15 @@ final class ChunkIndex {
     /// The first part in which records wait, if they should be copied to the end of the log. One part moves at a
     /// time.
     ///
-    /// @param dueMs                records that are due before this time are not copied
-    /// @param hasManyCancellations whether cancellations take too much memory, until no older record waits
+    /// @param dueMs records that are due before this time are not copied
     @Nullable
-    OffsetRange nextToMove(long dueMs, long nowMs, boolean hasManyCancellations) {
+    OffsetRange nextToMove(long dueMs, long nowMs) {
         if (moving != null && !moving.isDone()) return null;
         moving = null;
         var first = firstWaiting();
         if (first == null || first.equals(open) || first.equals(loading)) return null;
         boolean isReady = first.isAtRest() && first.nextDueMs > dueMs && first.pausedUntilMs() <= nowMs;
-        if (!isReady || !(hasManyCancellations || (isOld(first, nowMs) && isMostlyDone(nowMs)))) return null;
+        if (!isReady || !isOld(first, nowMs) || !isMostlyDone(nowMs)) return null;
         first.isMoving = true;
         moving = first;
         return new OffsetRange(first.first, first.end);

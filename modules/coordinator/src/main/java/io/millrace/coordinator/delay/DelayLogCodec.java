@@ -7,6 +7,7 @@ import io.millrace.coordinator.delay.DelayLogEntry.Purged;
 import io.millrace.coordinator.delay.DelayLogEntry.ReplacedRecord;
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
+import io.millrace.coordinator.delay.DelayLogEntry.Swept;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
@@ -62,6 +63,14 @@ public final class DelayLogCodec {
                         ByteBuffer.allocate(2 * Long.BYTES)
                                 .putLong(topic.getMostSignificantBits())
                                 .putLong(topic.getLeastSignificantBits()),
+                        timestampMs);
+            // a release that does not know this entry reads an empty confirmation, and keeps the cancellations
+            case Swept(long end) ->
+                record(
+                        CONFIRMED,
+                        ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
+                                .putInt(0)
+                                .putLong(end),
                         timestampMs);
             case Confirmed(var offsets) ->
                 record(
@@ -139,7 +148,7 @@ public final class DelayLogCodec {
                 case STORED -> decodeStored(in);
                 case TRANSACTION_ENDED -> decodeTransactionEnded(in);
                 case DELIVERED -> new Delivered(target(in), in.getLong(), in.getInt(), offsets(in));
-                case CONFIRMED -> new Confirmed(offsets(in));
+                case CONFIRMED -> decodeConfirmed(in);
                 case DISCARDED -> new Discarded(target(in), range(in));
                 case PURGED -> new Purged(new Uuid(in.getLong(), in.getLong()));
                 default -> throw new IllegalArgumentException("unknown entry type " + type);
@@ -147,6 +156,11 @@ public final class DelayLogCodec {
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the entry at offset " + record.offset() + " is too short", e);
         }
+    }
+
+    private static DelayLogEntry decodeConfirmed(ByteBuffer in) {
+        var offsets = offsets(in);
+        return offsets.isEmpty() && in.remaining() >= Long.BYTES ? new Swept(in.getLong()) : new Confirmed(offsets);
     }
 
     private static Stored decodeStored(ByteBuffer in) {

@@ -49,10 +49,13 @@ public sealed interface DelayLogEntry {
             implements DelayLogEntry {}
 
     /// These records are not delivered: they were sent again, came too late or were cancelled. Otherwise only an older
-    /// part of the log says so, which is deleted before they are.
+    /// part of the log says so, which is deleted before they are, or a cancellation, which is forgotten.
     ///
     /// @param records the records in this log
     record Discarded(PartitionId target, OffsetRange records) implements DelayLogEntry {}
+
+    /// The cancellations before this offset can be forgotten: earlier entries have discarded their records.
+    record Swept(long end) implements DelayLogEntry {}
 
     /// The records of a topic that were stored before this entry are not delivered. From feature level 12 on.
     record Purged(Uuid topicId) implements DelayLogEntry {}

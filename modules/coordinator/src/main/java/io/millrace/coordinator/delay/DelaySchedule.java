@@ -5,6 +5,7 @@ import io.millrace.coordinator.delay.DelayLogEntry.Delivered;
 import io.millrace.coordinator.delay.DelayLogEntry.Discarded;
 import io.millrace.coordinator.delay.DelayLogEntry.Purged;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
+import io.millrace.coordinator.delay.DelayLogEntry.Swept;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.coordinator.delay.TargetPartition.DueRecord;
 import io.millrace.model.OffsetRange;
@@ -39,8 +40,8 @@ public final class DelaySchedule {
     /// How long to wait if there is no memory for records that are due.
     private static final long FULL_RETRY_MS = 10;
 
-    /// If more keys are cancelled, records are moved until the cancellations can be forgotten.
-    private static final int MANY_CANCELLATIONS = 20_000;
+    /// After more cancellations, a [CancellationSweep] begins.
+    static final int CANCELLATIONS_PER_SWEEP = 20_000;
 
     /// No more records are stored while more keys are cancelled. Each takes about 100 bytes.
     static final int MAX_CANCELLATIONS = 50_000;
@@ -59,7 +60,8 @@ public final class DelaySchedule {
     private final EntrySequence entries = new EntrySequence();
     private final ChunkIndex chunks = new ChunkIndex();
     private final TargetPartitions targets = new TargetPartitions();
-    private final WaitingRecords waiting = new WaitingRecords(chunks, targets);
+    private final CancellationSweep sweep;
+    private final WaitingRecords waiting;
     private final LoadedRecords loaded;
     private final Discards discards = new Discards();
     private final DueBatches deliveries;
@@ -72,6 +74,12 @@ public final class DelaySchedule {
     /// @param logId  identifies the log among all logs of the cluster
     /// @param memory shared with other logs
     public DelaySchedule(long logId, DueRecordMemory memory) {
+        this(logId, memory, CANCELLATIONS_PER_SWEEP);
+    }
+
+    DelaySchedule(long logId, DueRecordMemory memory, int cancellationsPerSweep) {
+        this.sweep = new CancellationSweep(chunks, targets, cancellationsPerSweep);
+        this.waiting = new WaitingRecords(chunks, targets, sweep);
         this.loaded = new LoadedRecords(memory);
         this.deliveries = new DueBatches(logId, loaded);
     }
@@ -103,6 +111,7 @@ public final class DelaySchedule {
                 deliveries.onCommitted(record.offset(), target, delivered, record.timestampMs());
             }
             case Confirmed confirmed -> deliveries.onConfirmed(confirmed);
+            case Swept swept -> sweep.onCommitted(swept);
             case Purged(var topicId) -> onPurged(topicId, record.offset(), nowMs);
         }
     }
@@ -143,7 +152,11 @@ public final class DelaySchedule {
         if (DueTime.isCancellation(record) && key != null) {
             // also if it was sent again: the next leader may not know the first one, and has to decide alike
             target.cancel(key, record.offset());
-            loaded.removeIf(target, due -> key.equals(due.record().key()), due -> waiting.remove(target, due.offset()));
+            loaded.removeIf(
+                    target,
+                    due -> key.equals(due.record().key()),
+                    due -> waiting.removeCancelled(target, due.record()));
+            sweep.onCancellation();
             return;
         }
         if (isIgnored) return;
@@ -241,9 +254,12 @@ public final class DelaySchedule {
         return deliveries.takeConfirmations();
     }
 
-    /// What has to be written to the log, so that the next leader does not deliver these records.
-    public List<Discarded> takeDiscarded() {
-        return discards.take();
+    /// What has to be written to the log, in this order, so that the next leader does not deliver these records,
+    /// and can forget their cancellations.
+    public List<DelayLogEntry> takeDiscarded() {
+        var entries = new ArrayList<DelayLogEntry>(discards.take());
+        entries.addAll(sweep.take());
+        return entries;
     }
 
     /// What has to be written to the log for the open transactions of topics that were deleted: they get no marker
@@ -284,8 +300,7 @@ public final class DelaySchedule {
     /// The part of the log whose records should be copied to its end, so that the beginning can be deleted; null
     /// for none. Then [#move] or [#onNotMoved] must be called.
     public @Nullable OffsetRange nextToMove(long nowMs) {
-        boolean hasManyCancellations = targets.cancellations() > MANY_CANCELLATIONS;
-        return chunks.nextToMove(nowMs + 2 * LoadedRecords.LOOKAHEAD_MS, nowMs, hasManyCancellations);
+        return chunks.nextToMove(nowMs + 2 * LoadedRecords.LOOKAHEAD_MS, nowMs);
     }
 
     /// The batches to write to the log in place of these records.
@@ -305,9 +320,25 @@ public final class DelaySchedule {
         return chunks.hasMoved();
     }
 
+    /// The part of the log in which to look for cancelled records; null for none. Then [#onSwept] or [#onNotSwept]
+    /// must be called. [#takeDiscarded] has the result.
+    public @Nullable OffsetRange nextToSweep(long nowMs) {
+        return sweep.next(nowMs);
+    }
+
+    /// @param records all records of the range from [#nextToSweep]
+    public void onSwept(List<LogRecord> records) {
+        sweep.onRead(records);
+    }
+
+    /// The part could not be read.
+    public void onNotSwept(long nowMs) {
+        sweep.onNotRead(nowMs);
+    }
+
     /// Whether so many keys are cancelled that no more records can be stored.
     public boolean isFull() {
-        return targets.cancellations() > MAX_CANCELLATIONS;
+        return sweep.isNeeded() && targets.cancellations() > MAX_CANCELLATIONS;
     }
 
     /// Everything before this offset can be deleted from the log. Also gives back memory.

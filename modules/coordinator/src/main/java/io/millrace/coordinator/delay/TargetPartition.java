@@ -52,7 +52,7 @@ final class TargetPartition {
     private final LinkedHashMap<Long, SourceBatches> producers = new LinkedHashMap<>();
 
     /// The last cancellation of each key. [DelaySchedule] limits their number.
-    private final Map<KeyHash, Long> cancellations = new HashMap<>();
+    private Map<KeyHash, Long> cancellations = new HashMap<>();
 
     /// The offset of the last purge; -1 for none.
     private long purgeOffset = -1;
@@ -116,7 +116,7 @@ final class TargetPartition {
     void purge(long offset) {
         purgeOffset = offset;
         cancelledEnd = offset;
-        cancellations.clear();
+        forgetCancellationsBefore(offset);
     }
 
     /// Its bit in [LogChunk#targets]. Every 64th partition has the same bit.
@@ -126,7 +126,11 @@ final class TargetPartition {
 
     /// @param originalOffset the offset of the record that it is a copy of, else its own
     boolean isCancelled(LogRecord record, long originalOffset) {
-        if (isDeleted || originalOffset < purgeOffset) return true;
+        return isDeleted || originalOffset < purgeOffset || isKeyCancelled(record, originalOffset);
+    }
+
+    /// @param originalOffset as for [#isCancelled]
+    boolean isKeyCancelled(LogRecord record, long originalOffset) {
         var key = record.key();
         return key != null
                 && !cancellations.isEmpty()
@@ -141,12 +145,17 @@ final class TargetPartition {
     /// batch to repeat.
     void forgetOld(long firstWaiting, long nowMs) {
         batches.forgetIdleProducer();
-        if (waiting == 0) cancellations.clear();
-        else if (!cancellations.isEmpty()) cancellations.values().removeIf(cancelled -> cancelled < firstWaiting);
+        forgetCancellationsBefore(waiting == 0 ? Long.MAX_VALUE : firstWaiting);
         for (var eldest = producers.firstEntry(); eldest != null; eldest = producers.firstEntry()) {
             if (nowMs - eldest.getValue().lastUsedMs < ChunkIndex.KEPT_MS) break;
             producers.pollFirstEntry();
         }
+    }
+
+    /// The table of a map never shrinks, so the map is replaced.
+    void forgetCancellationsBefore(long end) {
+        if (!cancellations.isEmpty() && cancellations.values().removeIf(offset -> offset < end))
+            cancellations = new HashMap<>(cancellations);
     }
 
     /// Whether there is nothing to remember.

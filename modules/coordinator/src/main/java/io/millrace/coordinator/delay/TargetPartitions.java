@@ -26,6 +26,17 @@ final class TargetPartitions {
         return count;
     }
 
+    /// The [bits][TargetPartition#bit] of the partitions in which keys are cancelled.
+    long bitsWithCancellations() {
+        long bits = 0;
+        for (var target : targets.values()) if (target.cancellations() > 0) bits |= target.bit();
+        return bits;
+    }
+
+    void forgetCancellationsBefore(long end) {
+        for (var target : targets.values()) target.forgetCancellationsBefore(end);
+    }
+
     /// Gives back the memory for what cannot matter any more.
     ///
     /// @param firstWaiting no record before this offset waits

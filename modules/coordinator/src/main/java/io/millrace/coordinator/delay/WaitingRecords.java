@@ -16,8 +16,10 @@ final class WaitingRecords {
 
     private final ChunkIndex chunks;
     private final TargetPartitions targets;
+    private final CancellationSweep sweep;
 
-    WaitingRecords(ChunkIndex chunks, TargetPartitions targets) {
+    WaitingRecords(ChunkIndex chunks, TargetPartitions targets, CancellationSweep sweep) {
+        this.sweep = sweep;
         this.chunks = chunks;
         this.targets = targets;
     }
@@ -30,6 +32,13 @@ final class WaitingRecords {
 
     void remove(TargetPartition target, OffsetRange offsets) {
         for (long offset = offsets.first(); offset < offsets.end(); offset++) remove(target, offset);
+    }
+
+    /// Removes a record that [is cancelled][TargetPartition#isCancelled]. A sweep does not see the record any more,
+    /// so the log has to say that it is discarded.
+    void removeCancelled(TargetPartition target, LogRecord record) {
+        sweep.discardIfCancelled(target, record);
+        remove(target, record.offset());
     }
 
     interface Visitor {
@@ -45,7 +54,7 @@ final class WaitingRecords {
             long offset = record.offset();
             if (sequence.next(record) != null || !chunks.canLoad(offset)) continue;
             var target = targets.get(sequence.stored().target());
-            if (target.isCancelled(record, offset)) remove(target, offset);
+            if (target.isCancelled(record, offset)) removeCancelled(target, record);
             else visitor.visit(target, new DueRecord(sequence.arrivalOf(record), record));
         }
     }

@@ -103,7 +103,7 @@ public final class WaitingScan {
         if (target.isCancelled(record, offset)) {
             // A copy or a delivery may be on its way to the log. Until then the cancellation must not be forgotten.
             if (chunk.isMoving || chunk.isLoaded(offset)) unswept.add(offset);
-            else waiting.remove(target, offset);
+            else waiting.removeCancelled(target, record);
         } else if (!chunk.isInTransaction(offset)) {
             nextDueMs = Math.min(nextDueMs, record.timestampMs());
             if (page != null) page.add(DelayedRecord.of(target.id.index(), arrival, record));

@@ -7,6 +7,7 @@
 /// - [DelaySchedule] knows which records wait, and decides what is read, delivered, moved and deleted
 /// - [LogChunk] is a part of the log, [TargetPartition] a partition to which records are delivered
 /// - [WaitingRecords] are in the log only, [LoadedRecords] in memory, and [DueBatches] on their way to the topics
+/// - [CancellationSweep] finds the records that are cancelled, so that cancellations can be forgotten
 ///
 /// What it is for:
 ///

@@ -63,6 +63,13 @@ abstract class DelayLogTest {
         }
     }
 
+    /// Lets a sweep run to its end, if one is due.
+    void sweep() {
+        for (var range = schedule.nextToSweep(NOW); range != null; range = schedule.nextToSweep(NOW))
+            schedule.onSwept(read(range));
+        for (var entry : schedule.takeDiscarded()) write(entry, List.of(), NOW);
+    }
+
     List<LogRecord> read(OffsetRange range) {
         return log.subList((int) range.first(), (int) range.end());
     }

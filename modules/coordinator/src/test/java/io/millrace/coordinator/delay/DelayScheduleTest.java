@@ -37,6 +37,8 @@ class DelayScheduleTest extends DelayLogTest {
                 new TransactionEnded(ORDERS, 8, 1 << 15, false, true),
                 new Delivered(ORDERS, 1L << 61, 77, List.of(4L, 2L)),
                 new Confirmed(List.of(6L)),
+                new Confirmed(List.of()),
+                new DelayLogEntry.Swept(1L << 40),
                 new DelayLogEntry.Purged(ORDERS.topicId()),
                 new Discarded(ORDERS, new OffsetRange(1L << 40, (1L << 40) + 3))))
             assertEquals(entry, DelayLogCodec.decode(DelayLogCodec.encode(entry, NOW)));
@@ -60,6 +62,7 @@ class DelayScheduleTest extends DelayLogTest {
                 new Delivered(ORDERS, 6, 7, List.of(8L)),
                 "00000000000000010000000000000002000000030000000000000006000000070000000100000000" + "00000008");
         assertFormat(5, new DelayLogEntry.Purged(ORDERS.topicId()), "00000000000000010000000000000002");
+        assertFormat(3, new DelayLogEntry.Swept(6), "000000000000000000000006");
         assertFormat(3, new Confirmed(List.of(6L)), "000000010000000000000006");
         assertFormat(
                 4,
@@ -264,8 +267,7 @@ class DelayScheduleTest extends DelayLogTest {
         assertFalse(schedule.isFull(), "those before the record are forgotten");
         cancel(DelaySchedule.MAX_CANCELLATIONS, DelaySchedule.MAX_CANCELLATIONS + 20);
         assertTrue(schedule.isFull());
-        assertTrue(moveAll(NOW) > 0);
-        schedule.deletableEnd(NOW);
+        sweep();
         assertFalse(schedule.isFull());
         assertEquals(1, offsets(deliver(NOW + 3_600_000)).size());
     }

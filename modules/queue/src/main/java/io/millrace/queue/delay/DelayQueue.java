@@ -249,11 +249,13 @@ final class DelayQueue {
         if (shard.image().level().includes(ClusterLevel.OVERLAPPING_DELIVERIES)) schedule.allowOverlaps();
         schedule.takeUnsent(nowMs).forEach(this::send);
         for (var delivery : schedule.decide(nowMs, partition.logEndOffset())) log.append(delivery);
-        if (!isClosed) schedule.takeDiscarded().forEach(log::append);
+        if (!isClosed) sweep(schedule.nextToSweep(nowMs));
+        for (var entry : schedule.takeDiscarded()) if (!isClosed) log.append(entry);
         if (isClosed) return; // the log has failed, or another node leads
         load(schedule.nextToLoad(nowMs));
         if (nextCleanupMs - nowMs <= 0 || nextCleanupMs - nowMs > CLEANUP_MS) cleanUp(nowMs);
         else if (schedule.hasMoved()) move(schedule.nextToMove(nowMs));
+        isFull = schedule.isFull();
         waiting = schedule.waiting();
         earliestDueMs = schedule.earliestDueMs();
         schedule(Math.min(schedule.nextEventMs(nowMs), nowMs + MAX_TIMER_MS) - nowMs);
@@ -272,6 +274,16 @@ final class DelayQueue {
         log.readAll(range, records -> {
             if (records == null) schedule.onNotLoaded(clock.wallMs());
             else schedule.onLoaded(records, clock.wallMs());
+            readSoon();
+        });
+    }
+
+    /// Looks for cancelled records in this range.
+    private void sweep(@Nullable OffsetRange range) {
+        if (range == null) return;
+        log.readAll(range, records -> {
+            if (records == null) schedule.onNotSwept(clock.wallMs());
+            else schedule.onSwept(records);
             readSoon();
         });
     }
@@ -308,7 +320,6 @@ final class DelayQueue {
         schedule.dropDeleted((target, index) -> writer.isDeleted(shard, target, index), nowMs);
         move(schedule.nextToMove(nowMs));
         long end = schedule.deletableEnd(nowMs);
-        isFull = schedule.isFull();
         if (isClosed || end <= partition.logStartOffset()) return;
         try {
             partition.deletions().deleteBefore(end);
