@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.group.GroupStateMachine;
+import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
@@ -40,7 +41,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
@@ -76,11 +76,10 @@ public final class GroupCoordinator
         var kind = new Kind(history, config, fileTasks, shareStates, partitionEnds(), clients);
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
-        var measuredOnNode = new AtomicInteger();
+        var lagBudget = new LagBudget(context.metrics().maxSeries());
         this.lagMonitors = new PerShard<>(
-                shards,
-                shard -> new GroupLagMonitor(shards, shard, context, logStarts, partitionEnds(), measuredOnNode));
-        this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard));
+                shards, shard -> new GroupLagMonitor(shards, shard, context, logStarts, partitionEnds(), lagBudget));
+        this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard, context.clock()));
         this.splitWaits = new PerShard<>(shards, _ -> new SplitWaitGauges(context.metrics(), context.clock()));
         for (var shard : shards.all()) shard.loop().execute(() -> scheduleLagMeasurement(shard));
         this.consumerRetention =
@@ -180,25 +179,31 @@ public final class GroupCoordinator
         shard.loop().schedule(LAG_INTERVAL_NS, () -> {
             scheduleLagMeasurement(shard);
             var progress = shareGroups.of(shard);
-            var sources = new ArrayList<GroupLagMonitor.Source>(List.of(progress::readOffsets));
+            var sources = new ArrayList<GroupLagMonitor.Source>(progress.sources());
             var coordinated = new ArrayList<GroupStateMachine>();
             for (var coordinator : coordinators.coordinatorsOn(shard)) {
                 var groups = coordinator.stateMachine();
                 if (groups == null) continue;
                 coordinated.add(groups);
-                for (var id : groups.groupIds())
-                    sources.add(reader -> {
-                        if (lagMonitors.of(shard).mayMeasure(id))
-                            groups.forEachOffset(
-                                    id,
-                                    (group, topic, partition, offset) -> reader.onOffset(
-                                            group, topic, partition, offset.offset(), 0, offset.deleted()));
-                    });
+                groups.forEachGroup(group -> {
+                    if (group.offsets().committedCount() > 0) sources.add(lagSource(group));
+                });
             }
             lagMonitors.of(shard).startRound(sources);
             progress.refresh(coordinated);
             splitWaits.of(shard).refresh(coordinated);
         });
+    }
+
+    private static GroupLagMonitor.Source lagSource(Group group) {
+        var offsets = group.offsets();
+        return new GroupLagMonitor.Source(
+                group.id(),
+                offsets.committedCount(),
+                !group.isEmpty(),
+                offsets.lastCommitMs(),
+                reader -> offsets.forEach((topic, committed) -> committed.forEach((partition, offset) ->
+                        reader.onOffset(group.id(), topic, partition, offset.offset(), 0, offset.deleted()))));
     }
 
     private record Kind(

@@ -9,7 +9,6 @@ import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -25,9 +24,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,16 +44,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// # Limits
 ///
-/// A committed offset gets gauges of its own while the node has fewer than [#MAX_MEASURED_OFFSETS]. The other
-/// offsets of a group share one pair: the sum of their lags, and the age in the partition with the largest lag.
-/// Only groups beyond the heap's budget for series have no gauges, and each monitor logs one warning about them.
+/// The [LagBudget] decides which committed offsets get gauges of their own. The other offsets of a group share one
+/// pair: the sum of their lags, and the age in the partition with the largest lag.
 ///
 /// A round looks up at most
 /// [#MAX_LOOKUPS_PER_ROUND] timestamps. The remaining offsets keep their last timestamp and come first in the next
 /// round. Rounds never overlap.
 final class GroupLagMonitor {
 
-    static final int MAX_MEASURED_OFFSETS = 10_000;
     static final int MAX_LOOKUPS_PER_ROUND = 500;
 
     /// Of these, so many may be in the object store, for the partitions of each loop: each downloads megabytes.
@@ -64,17 +60,16 @@ final class GroupLagMonitor {
     /// After so many sources and offsets, the loop handles requests.
     private static final int SLICE_SIZE = 2_000;
 
-    /// On average. Sums of more offsets keep their values for some rounds.
-    private static final int SUMMED_OFFSETS_PER_ROUND = 10_000;
-
     private static final long READ_FAILED = Long.MIN_VALUE;
     private static final long POSTPONED = Long.MIN_VALUE + 1;
     private static final Logger LOG = LoggerFactory.getLogger(GroupLagMonitor.class);
 
-    /// Knows up to where some groups have read.
-    interface Source {
-        void readOffsets(OffsetReader reader);
-    }
+    /// A group with offsets.
+    ///
+    /// @param offsets     in how many partitions; at least 1
+    /// @param committedMs when it last committed or made progress, in milliseconds since 1970
+    /// @param read        passes its offsets on
+    record Source(String group, int offsets, boolean hasMembers, long committedMs, Consumer<OffsetReader> read) {}
 
     /// Receives up to where groups have read.
     interface OffsetReader {
@@ -91,38 +86,27 @@ final class GroupLagMonitor {
     private final PartitionEnds starts;
     private final PartitionEnds ends;
     private final Clock clock;
-    private final Metrics metrics;
-    private final AtomicInteger measuredOnNode;
-    private final Map<PartitionLag.Key, PartitionLag> lags = new LinkedHashMap<>();
+    private final LagSeries series;
 
     /// Offsets whose timestamp must be looked up, the longest waiting first.
     private final LinkedHashSet<PartitionLag> awaitingTimestamp = new LinkedHashSet<>();
 
-    /// How many of [#lags] each group has.
-    private final Map<String, Integer> countsByGroup = new HashMap<>();
+    /// The sums that the current round computes.
+    private LagSums sums = new LagSums();
 
-    /// The gauges of the sums, by group.
-    private final Map<String, PartitionLag> summed = new LinkedHashMap<>();
-
-    /// Null unless the current round computes them.
-    private @Nullable LagSums sums;
-
-    private long nextSummingRound;
     private int sliceSize;
     private long round;
     private boolean isRoundRunning;
-    private long skipped;
-    private boolean hasWarned;
 
-    /// @param ends           the ends of partitions on other nodes
-    /// @param measuredOnNode how many offsets and sums have gauges; shared by all loops
+    /// @param ends   the ends of partitions on other nodes
+    /// @param budget shared by all loops
     GroupLagMonitor(
             Shards shards,
             Shard shard,
             ShardContext context,
             LogStartReports logStarts,
             PartitionEnds ends,
-            AtomicInteger measuredOnNode) {
+            LagBudget budget) {
         this.shards = shards;
         this.shard = shard;
         this.context = context;
@@ -131,41 +115,32 @@ final class GroupLagMonitor {
         this.starts = logStarts.starts();
         this.ends = ends;
         this.clock = context.clock();
-        this.metrics = context.metrics();
-        this.measuredOnNode = measuredOnNode;
+        this.series = new LagSeries(shards.all().indexOf(shard), budget, context.metrics(), awaitingTimestamp::remove);
     }
 
-    /// Starts a round over the groups of `sources`, unless the previous round is still running.
-    void startRound(Collection<? extends Source> sources) {
+    /// Starts a round over all groups of the loop, unless the previous round is still running.
+    void startRound(Collection<Source> sources) {
         if (isRoundRunning) return;
         isRoundRunning = true;
         round++;
-        skipped = 0;
-        if (round >= nextSummingRound) sums = new LagSums();
-        readSlice(List.copyOf(sources).iterator());
-    }
-
-    /// Whether a source has to read the offsets of a group. There may be millions that only count in sums.
-    boolean mayMeasure(String group) {
-        return sums != null || countsByGroup.containsKey(group);
+        readSlice(series.beginRound(round, sources, clock.wallMs()).iterator());
     }
 
     void removeAll() {
-        List.copyOf(lags.values()).forEach(this::remove);
-        List.copyOf(summed.values()).forEach(this::removeSum);
+        series.removeAll();
     }
 
     /// Reads one slice per event loop iteration, so that requests are handled in between.
-    private void readSlice(Iterator<? extends Source> sources) {
+    private void readSlice(Iterator<Source> sources) {
         if (!sources.hasNext()) {
-            exportSums();
+            series.endRound(sums);
+            sums = new LagSums();
             measureLags();
             return;
         }
         for (sliceSize = 0; sliceSize < SLICE_SIZE && sources.hasNext(); sliceSize++)
-            sources.next().readOffsets(this::onOffset);
-        var measured = sums == null ? Promise.completed(true) : sums.measureSlice(shard, starts, ends);
-        measured.thenAccept(_ -> Shards.execute(shard, () -> readSlice(sources)));
+            sources.next().read().accept(this::onOffset);
+        sums.measureSlice(shard, starts, ends).thenAccept(_ -> Shards.execute(shard, () -> readSlice(sources)));
     }
 
     private void onOffset(
@@ -175,58 +150,19 @@ final class GroupLagMonitor {
         if (existing.isEmpty() || existing.get().partition(partition).isEmpty()) return;
         var sourceId = shard.image().sourceId(existing.get().id());
         var key = new PartitionLag.Key(group, topic, partition);
-        var lag = lags.get(key);
-        if (lag == null) {
-            if (sums == null) return; // a sum may still include it
-            if (!tryReserveGauge(MAX_MEASURED_OFFSETS)) {
-                if (tryExportSum(group))
-                    sums.add(group, new PartitionId(sourceId, partition), committedOffset, finished);
-                else skipped++;
-                return;
-            }
-            lag = new PartitionLag(key, metrics);
-            lags.put(key, lag);
-            countsByGroup.merge(group, 1, Integer::sum);
-        }
-        lag.onCommittedOffset(round, sourceId, committedOffset, finished, deleted);
+        var lag = series.findOrAdd(key);
+        if (lag != null) lag.onCommittedOffset(round, sourceId, committedOffset, finished, deleted);
+        else if (series.trySum(group)) sums.add(group, new PartitionId(sourceId, partition), committedOffset, finished);
     }
 
-    private boolean tryReserveGauge(int limit) {
-        return measuredOnNode.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
-    }
-
-    private boolean tryExportSum(String group) {
-        if (summed.containsKey(group)) return true;
-        if (!tryReserveGauge(metrics.maxSeries())) return false;
-        summed.put(group, new PartitionLag(PartitionLag.Key.ofSum(group), metrics));
-        return true;
-    }
-
-    private void exportSums() {
-        if (sums == null) return;
-        for (var lag : List.copyOf(summed.values())) {
-            var sum = sums.of(lag.key().group());
-            if (sum == null) removeSum(lag);
-            else sum.exportAs(lag);
-        }
-        nextSummingRound = round + Math.ceilDiv(sums.offsetCount() + skipped, SUMMED_OFFSETS_PER_ROUND);
-        sums = null;
-    }
-
-    private List<PartitionLag> exported() {
-        return Stream.concat(lags.values().stream(), summed.values().stream()).toList();
-    }
-
-    /// Removes the gauges of deleted offsets and reads the lag of the others from their partitions.
+    /// Reads the lag from the partitions.
     private void measureLags() {
-        warnAboutSkipped();
-        for (var lag : List.copyOf(lags.values())) if (!lag.isFromRound(round)) remove(lag);
-        queryOwners(lags.values(), GroupLagMonitor::measureLag)
+        queryOwners(series.ofPartitions(), GroupLagMonitor::measureLag)
                 .flatMap(this::askLeaders)
                 .thenAccept(measured -> {
                     measured.forEach(PartitionLag::onMeasured);
                     reportLogStarts();
-                    for (var lag : exported()) {
+                    for (var lag : series.all()) {
                         if (lag.needsTimestamp()) awaitingTimestamp.add(lag);
                         else awaitingTimestamp.remove(lag);
                     }
@@ -237,7 +173,7 @@ final class GroupLagMonitor {
     /// A follower may have been measured, but only the leader knows why its log begins where it does.
     private void reportLogStarts() {
         var changed = new LinkedHashMap<PartitionLag.Key, PartitionId>();
-        for (var lag : lags.values())
+        for (var lag : series.ofPartitions())
             if (lag.hasNewLogStart()) changed.put(lag.key(), new PartitionId(lag.topicId(), lag.partition()));
         if (changed.isEmpty()) return;
         starts.find(shard, new LinkedHashSet<>(changed.values())).thenAccept(found -> {
@@ -256,7 +192,7 @@ final class GroupLagMonitor {
     private void updateRetention(long nowMs) {
         var image = shard.image();
         var configs = new HashMap<String, LogConfig>();
-        for (var lag : lags.values())
+        for (var lag : series.ofPartitions())
             image.topic(lag.topicId())
                     .ifPresent(topic -> lag.updateRetention(
                             configs.computeIfAbsent(
@@ -311,7 +247,7 @@ final class GroupLagMonitor {
                 else lag.onTimestamp(lag.measurement().firstUncommitted(), timeMs);
             });
             long nowMs = clock.wallMs();
-            exported().forEach(lag -> lag.updateSeconds(nowMs));
+            series.all().forEach(lag -> lag.updateSeconds(nowMs));
             updateRetention(nowMs);
             isRoundRunning = false;
         });
@@ -414,28 +350,5 @@ final class GroupLagMonitor {
                             return true;
                         })));
         return Promise.allOf(queries).map(_ -> all);
-    }
-
-    private void remove(PartitionLag lag) {
-        lags.remove(lag.key());
-        countsByGroup.computeIfPresent(lag.key().group(), (_, count) -> count == 1 ? null : count - 1);
-        release(lag);
-    }
-
-    private void removeSum(PartitionLag lag) {
-        summed.remove(lag.key().group());
-        release(lag);
-    }
-
-    private void release(PartitionLag lag) {
-        awaitingTimestamp.remove(lag);
-        measuredOnNode.decrementAndGet();
-        lag.removeGauges(metrics);
-    }
-
-    private void warnAboutSkipped() {
-        if (skipped == 0 || hasWarned) return;
-        hasWarned = true;
-        LOG.warn("the limit of {} lag series is reached: further groups have no lag metrics", metrics.maxSeries());
     }
 }

@@ -39,11 +39,9 @@ final class LagSums {
 
     private final List<Offset> slice = new ArrayList<>();
     private final Map<String, Sum> sums = new HashMap<>();
-    private long offsetCount;
 
     void add(String group, PartitionId partition, long committedOffset, int finished) {
         slice.add(new Offset(group, partition, committedOffset, finished));
-        offsetCount++;
     }
 
     /// Asks the leaders about the offsets that were added since the last call. No offset may be added meanwhile.
@@ -73,9 +71,5 @@ final class LagSums {
     @Nullable
     Sum of(String group) {
         return sums.get(group);
-    }
-
-    long offsetCount() {
-        return offsetCount;
     }
 }

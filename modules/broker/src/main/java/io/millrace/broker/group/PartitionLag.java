@@ -18,7 +18,7 @@ final class PartitionLag {
     private static final String SECONDS = "millrace_group_lag_seconds";
     private static final String LIMIT_HELP =
             " Beyond %,d series on a node, one without topic and partition stands for a group's other partitions."
-                    .formatted(GroupLagMonitor.MAX_MEASURED_OFFSETS);
+                    .formatted(LagBudget.MAX_PARTITION_SERIES);
     private static final long NO_OFFSET = -1;
     private static final long NO_TIMESTAMP = -1;
 
@@ -28,9 +28,12 @@ final class PartitionLag {
             return new Key(group, "", -1);
         }
 
+        boolean isSum() {
+            return partition < 0;
+        }
+
         String[] labels() {
-            return new String[] {
-                "group", group, "topic", topic, "partition", partition < 0 ? "" : Integer.toString(partition)
+            return new String[] {"group", group, "topic", topic, "partition", isSum() ? "" : Integer.toString(partition)
             };
         }
     }

@@ -1,15 +1,22 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.group.GroupStateMachine;
+import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.model.Clock;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// How far share groups are in their partitions, for the metrics of their lag. Only the share coordinators know it. One
 /// instance per event loop, for the groups that the loop coordinates.
@@ -18,15 +25,23 @@ final class ShareGroupProgress {
     /// More partitions take turns.
     private static final int MAX_PARTITIONS_PER_REFRESH = 10_000;
 
+    /// @param changedMs when the group was first seen, or last seen to make progress
+    private record GroupProgress(Map<SharePartition, SummaryResult.Found> states, boolean hasMembers, long changedMs) {}
+
     private final ShareStateStore states;
     private final Shard shard;
-    private Map<SharePartition, SummaryResult.Found> latest = Map.of();
+    private final Clock clock;
+
+    /// By group.
+    private Map<String, GroupProgress> latest = Map.of();
+
     private boolean isReading;
     private int nextIndex;
 
-    ShareGroupProgress(ShareStateStore states, Shard shard) {
+    ShareGroupProgress(ShareStateStore states, Shard shard, Clock clock) {
         this.states = states;
         this.shard = shard;
+        this.clock = clock;
     }
 
     /// Asks the share coordinators, unless they have not answered yet.
@@ -35,38 +50,76 @@ final class ShareGroupProgress {
     void refresh(Collection<GroupStateMachine> coordinated) {
         if (isReading) return;
         var partitions = new ArrayList<SharePartition>();
+        var withMembers = new HashSet<String>();
         for (var groups : coordinated)
-            groups.forEachShareState((group, state) -> state.topics()
-                    .forEach((id, topic) -> topic.partitions()
-                            .forEach(partition -> partitions.add(new SharePartition(group, id, partition)))));
-        isReading = true;
-        int first = nextIndex < partitions.size() ? nextIndex : 0;
-        int end = Math.min(partitions.size(), first + MAX_PARTITIONS_PER_REFRESH);
-        nextIndex = end < partitions.size() ? end : 0;
-        states.summaries(shard, partitions.subList(first, end)).thenAccept(results -> {
-            var found = new HashMap<SharePartition, SummaryResult.Found>();
-            partitions.forEach(partition -> {
-                var known = results.get(partition) instanceof SummaryResult.Found now ? now : latest.get(partition);
-                if (known != null && known.startOffset() != ShareState.UNKNOWN_OFFSET) found.put(partition, known);
+            groups.forEachGroup(group -> {
+                if (!(group instanceof ShareGroup shared)) return;
+                if (!shared.isEmpty()) withMembers.add(shared.id());
+                shared.statePartitions()
+                        .topics()
+                        .forEach((id, topic) -> topic.partitions()
+                                .forEach(partition -> partitions.add(new SharePartition(shared.id(), id, partition))));
             });
-            latest = found;
+        isReading = true;
+        states.summaries(shard, nextToAsk(partitions, withMembers)).thenAccept(results -> {
+            latest = merge(partitions, withMembers, results);
             isReading = false;
         });
     }
 
-    /// Passes the last answers on.
-    void readOffsets(GroupLagMonitor.OffsetReader reader) {
-        latest.forEach((partition, state) -> shard.image()
-                .readableTopic(partition.topicId())
-                .ifPresent(topic -> {
-                    int complete = Math.max(0, state.completeCount());
-                    reader.onOffset(
-                            partition.group(),
-                            topic.name(),
-                            partition.partition(),
-                            state.startOffset(),
-                            complete,
-                            state.progress().deleted());
-                }));
+    /// The groups with members do not wait for their turn among the other groups.
+    private Set<SharePartition> nextToAsk(List<SharePartition> partitions, Set<String> withMembers) {
+        int first = nextIndex < partitions.size() ? nextIndex : 0;
+        int end = Math.min(partitions.size(), first + MAX_PARTITIONS_PER_REFRESH);
+        nextIndex = end < partitions.size() ? end : 0;
+        var asked = new LinkedHashSet<>(partitions.subList(first, end));
+        partitions.stream()
+                .filter(partition -> withMembers.contains(partition.group()))
+                .limit(MAX_PARTITIONS_PER_REFRESH)
+                .forEach(asked::add);
+        return asked;
+    }
+
+    private Map<String, GroupProgress> merge(
+            List<SharePartition> partitions, Set<String> withMembers, Map<SharePartition, SummaryResult> results) {
+        var byGroup = new LinkedHashMap<String, Map<SharePartition, SummaryResult.Found>>();
+        var advanced = new HashSet<String>();
+        for (var partition : partitions) {
+            var group = latest.get(partition.group());
+            var before = group == null ? null : group.states().get(partition);
+            var known = results.get(partition) instanceof SummaryResult.Found now ? now : before;
+            if (known == null || known.startOffset() == ShareState.UNKNOWN_OFFSET) continue;
+            byGroup.computeIfAbsent(partition.group(), _ -> new HashMap<>()).put(partition, known);
+            if (before != null && before.startOffset() != known.startOffset()) advanced.add(partition.group());
+        }
+        var merged = new LinkedHashMap<String, GroupProgress>();
+        long nowMs = clock.wallMs();
+        byGroup.forEach((id, found) -> {
+            var before = latest.get(id);
+            long changedMs = before == null || advanced.contains(id) ? nowMs : before.changedMs();
+            merged.put(id, new GroupProgress(found, withMembers.contains(id), changedMs));
+        });
+        return merged;
+    }
+
+    /// The last answers.
+    List<GroupLagMonitor.Source> sources() {
+        var sources = new ArrayList<GroupLagMonitor.Source>();
+        latest.forEach((id, group) -> sources.add(new GroupLagMonitor.Source(
+                id, group.states().size(), group.hasMembers(), group.changedMs(), reader -> read(group, reader))));
+        return sources;
+    }
+
+    private void read(GroupProgress group, GroupLagMonitor.OffsetReader reader) {
+        group.states()
+                .forEach((partition, state) -> shard.image()
+                        .readableTopic(partition.topicId())
+                        .ifPresent(topic -> reader.onOffset(
+                                partition.group(),
+                                topic.name(),
+                                partition.partition(),
+                                state.startOffset(),
+                                Math.max(0, state.completeCount()),
+                                state.progress().deleted())));
     }
 }

@@ -9,7 +9,7 @@
 /// - **Records** [GroupRecordCodec], [ConsumerGroupRecordCodec] and [ShareGroupRecordCodec] write them as Kafka does;
 ///   [GroupRecordFields] has what the last two share.
 /// - **Cluster metadata** [ImageClusterView] is the part that groups see.
-/// - **Background** [GroupTaskExecutor] runs long computations; [GroupLagMonitor] and [PartitionLag] export lag.
+/// - **Background** [GroupTaskExecutor] runs long computations; [GroupLagMonitor] and [LagSeries] export lag.
 /// - **State of share groups** is in `queue.sharestate`; [PartitionEnds] finds the ends of partitions on other nodes.
 ///
 /// Read [GroupCoordinator] first, then any handler.

@@ -1,6 +1,8 @@
 package io.millrace.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.log.EpochEnd;
@@ -26,11 +28,13 @@ import io.millrace.replica.TimeResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
@@ -68,12 +72,19 @@ class GroupLagMonitorTest {
     /// The committed offsets of each group in `orders`, by partition.
     private final Map<String, Map<Integer, Long>> committed = new LinkedHashMap<>();
 
+    private final Map<String, Long> committedMs = new HashMap<>();
+    private final Set<String> withMembers = new HashSet<>();
+
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 2);
-        lag = new GroupLagMonitor(
+        lag = newMonitor(0, new LagBudget(Integer.MAX_VALUE));
+    }
+
+    private GroupLagMonitor newMonitor(int loop, LagBudget budget) {
+        return new GroupLagMonitor(
                 fixture.shards,
-                fixture.shard(0),
+                fixture.shard(loop),
                 fixture.shardContext,
                 new LogStartReports(
                         new InMemoryGroupCoordinator(),
@@ -82,17 +93,24 @@ class GroupLagMonitorTest {
                         fixture.clock),
                 (_, partitions) ->
                         Promise.completed(partitions.stream().collect(Collectors.toMap(id -> id, _ -> endElsewhere))),
-                new AtomicInteger());
+                budget);
     }
 
     private void commit(String group, int partition, long offset) {
         committed.computeIfAbsent(group, _ -> new LinkedHashMap<>()).put(partition, offset);
+        committedMs.put(group, fixture.clock.wallMs());
     }
 
     private void startRound(String topic) {
-        GroupLagMonitor.Source source = reader -> committed.forEach((group, offsets) -> offsets.forEach(
-                (partition, offset) -> reader.onOffset(group, topic, partition, offset, finished, deleted)));
-        lag.startRound(List.of(source));
+        var sources = new ArrayList<GroupLagMonitor.Source>();
+        committed.forEach((group, offsets) -> sources.add(new GroupLagMonitor.Source(
+                group,
+                offsets.size(),
+                withMembers.contains(group),
+                committedMs.getOrDefault(group, 0L),
+                reader -> offsets.forEach(
+                        (partition, offset) -> reader.onOffset(group, topic, partition, offset, finished, deleted)))));
+        lag.startRound(sources);
     }
 
     /// Runs a whole round.
@@ -369,17 +387,17 @@ class GroupLagMonitorTest {
     @Test
     void theNumberOfGaugesHasALimit() {
         fixture.createOrders(1);
-        for (int i = 0; i < GroupLagMonitor.MAX_MEASURED_OFFSETS + 5; i++) commit("g" + i, 0, 0);
+        for (int i = 0; i < LagBudget.MAX_PARTITION_SERIES + 5; i++) commit("g" + i, 0, 0);
         runRound();
-        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS, withSeconds(0), "of partitions");
-        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS + 5, fixture.metrics.gauges(RECORDS));
-        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS + 5, fixture.metrics.gauges(SECONDS));
+        assertEquals(LagBudget.MAX_PARTITION_SERIES, withSeconds(0), "of partitions");
+        assertEquals(LagBudget.MAX_PARTITION_SERIES + 5, fixture.metrics.gauges(RECORDS));
+        assertEquals(LagBudget.MAX_PARTITION_SERIES + 5, fixture.metrics.gauges(SECONDS));
 
         for (int i = 0; i < 10; i++) committed.remove("g" + i);
         runRound();
         runRound();
         assertEquals(
-                GroupLagMonitor.MAX_MEASURED_OFFSETS - 5,
+                LagBudget.MAX_PARTITION_SERIES - 5,
                 fixture.metrics.gauges(RECORDS),
                 "the removed gauges have been replaced");
         lag.removeAll();
@@ -391,7 +409,7 @@ class GroupLagMonitorTest {
         fixture.createOrders(2);
         fixture.append(1, 10, 10, 10);
         fixture.clock.advance(4_000);
-        for (int i = 0; i < GroupLagMonitor.MAX_MEASURED_OFFSETS; i++) commit("g" + i, 0, 0);
+        for (int i = 0; i < LagBudget.MAX_PARTITION_SERIES; i++) commit("g" + i, 0, 0);
         commit("late", 0, 2);
         commit("late", 1, 0);
         endElsewhere = new PartitionEnds.End(Errors.NONE, 3);
@@ -408,6 +426,75 @@ class GroupLagMonitorTest {
         committed.remove("late");
         runRound();
         assertEquals(-1, fixture.metrics.value(RECORDS, labels));
+    }
+
+    /// Commits in four partitions, a millisecond after the previous commit.
+    private void commitEverywhere(String group) {
+        fixture.clock.advance(1);
+        for (int partition = 0; partition < 4; partition++) commit(group, partition, 0);
+    }
+
+    private void abandon(int first, int end) {
+        for (int i = first; i < end; i++) commitEverywhere("script-" + i);
+        runRound();
+    }
+
+    private boolean hasSum(String group) {
+        return fixture.metrics.value(RECORDS, "group", group, "topic", "", "partition", "") >= 0;
+    }
+
+    @Test
+    void everyGroupHasASumBeforeIdleGroupsHaveSeriesForPartitions() {
+        lag = newMonitor(0, new LagBudget(20));
+        fixture.createOrders(4);
+        abandon(0, 5);
+        abandon(5, 17);
+        for (int i = 0; i < 16; i++) assertTrue(hasSum("script-" + i), "script-" + i);
+        assertEquals(0, records("script-16", 3));
+        assertEquals(20, fixture.metrics.gauges(RECORDS));
+    }
+
+    @Test
+    void runningGroupsDisplaceAbandonedGroups() {
+        lag = newMonitor(0, new LagBudget(20));
+        fixture.createOrders(4);
+        fixture.append(3, 10, 10);
+        commitEverywhere("silent");
+        abandon(0, 50);
+        assertFalse(hasSum("silent"));
+
+        withMembers.add("silent");
+        commitEverywhere("committing");
+        runRound();
+        assertTrue(hasSum("committing"));
+        commitEverywhere("committing");
+        abandon(50, 100);
+        assertEquals(List.of(2L, 2L), List.of(records("silent", 3), records("committing", 3)));
+        assertFalse(hasSum("committing"), "no record counts twice");
+        assertTrue(hasSum("script-99"));
+        assertEquals(20, fixture.metrics.gauges(RECORDS));
+
+        withMembers.clear();
+        fixture.clock.advance(3_600_000);
+        runRound();
+        assertTrue(hasSum("silent"), "a group that has stopped comes before older groups");
+    }
+
+    @Test
+    void theAbandonedGroupsOfAnotherLoopGiveWay() {
+        var budget = new LagBudget(20);
+        lag = newMonitor(0, budget);
+        fixture.createOrders(4);
+        abandon(0, 50);
+        var other = newMonitor(1, budget);
+        var billing = new GroupLagMonitor.Source(
+                "billing", 1, true, 0, reader -> reader.onOffset("billing", "orders", 0, 0, 0, deleted));
+        for (int round = 0; round < 2; round++) {
+            other.startRound(List.of(billing));
+            runRound();
+            assertTrue(fixture.metrics.gauges(RECORDS) <= 20);
+        }
+        assertEquals(0, records("billing", 0));
     }
 
     @Test

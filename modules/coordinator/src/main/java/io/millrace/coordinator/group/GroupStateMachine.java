@@ -20,7 +20,6 @@ import io.millrace.coordinator.group.split.SplitWaitRules;
 import io.millrace.coordinator.group.split.StartOffsetRules;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ClusterView;
-import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.ConsumerGroupMember;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord;
@@ -81,7 +80,6 @@ import io.millrace.coordinator.group.state.ShareGroupRecord;
 import io.millrace.coordinator.group.state.ShareGroupRecord.ShareGroupMetadata;
 import io.millrace.coordinator.group.state.SplitCommand;
 import io.millrace.coordinator.group.state.SplitRecord;
-import io.millrace.coordinator.group.state.StatePartitions;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
@@ -230,13 +228,9 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
         return memory;
     }
 
-    /// Passes on the committed offsets of a group, if it exists.
-    public void forEachOffset(String id, OffsetVisitor reader) {
-        var group = groups.get(id);
-        if (group == null) return;
-        group.offsets()
-                .forEach((topic, offsets) ->
-                        offsets.forEach((partition, offset) -> reader.onOffset(id, topic, partition, offset)));
+    /// Passes on all groups, which the reader must not change.
+    public void forEachGroup(Consumer<Group> reader) {
+        groups.values().forEach(reader);
     }
 
     /// Whether partitions are withheld from a group until it has passed a split.
@@ -248,18 +242,6 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     /// A copy of the ids of all groups.
     public List<String> groupIds() {
         return List.copyOf(groups.keySet());
-    }
-
-    /// Passes on in which partitions each share group has state.
-    public void forEachShareState(BiConsumer<String, StatePartitions> reader) {
-        for (var group : groups.values())
-            if (group instanceof ShareGroup shareGroup) reader.accept(group.id(), shareGroup.statePartitions());
-    }
-
-    /// Receives committed offsets.
-    @FunctionalInterface
-    public interface OffsetVisitor {
-        void onOffset(String group, String topic, int partition, CommittedOffset offset);
     }
 
     private Decision<GroupCommand, GroupRecord, GroupResponse> heartbeat(Heartbeat heartbeat, long nowMs) {

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ public final class QueueGauges implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueGauges.class);
 
-    /// Further queues, in the order of their names, have no gauges.
+    /// Further queues have no gauges. Queues with workers come first, then the order of the names.
     private static final int MAX_QUEUES = 1_000;
 
     /// Between two rounds. It grows by [#PAUSE_PER_QUEUE], so that many queues take little of the node's time.
@@ -93,15 +94,22 @@ public final class QueueGauges implements AutoCloseable {
         if (kafka.image().topic(TopicNameRules.SHARE_GROUP_STATE).isEmpty()) return List.of();
         try {
             var request = new ListGroupsRequestData().setTypesFilter(List.of("share"));
-            return kafka.send(Call.of(request), TIMEOUT).groups().stream()
-                    .map(ListedGroup::groupId)
-                    .sorted()
-                    .limit(MAX_QUEUES)
-                    .toList();
+            return chosen(kafka.send(Call.of(request), TIMEOUT).groups());
         } catch (UnansweredException e) {
             LOG.debug("the queues of this node are not listed", e);
             return List.of();
         }
+    }
+
+    /// The queues that get gauges.
+    static List<String> chosen(List<ListedGroup> groups) {
+        return groups.stream()
+                .sorted(Comparator.comparing(
+                                (ListedGroup group) -> group.groupState().equals("Empty"))
+                        .thenComparing(ListedGroup::groupId))
+                .limit(MAX_QUEUES)
+                .map(ListedGroup::groupId)
+                .toList();
     }
 
     private Map<Series, Long> count(List<String> queues) throws InterruptedException {

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// Exports how many records of a topic are kept because of which group. Belongs to one event loop.
 final class HeldRecordGauges {
 
-    /// Further groups have no gauge; the node logs one warning about that.
+    /// The groups that keep fewer records have no gauge; the node logs one warning about that.
     static final int MAX_GAUGES = 1_000;
 
     static final String NAME = "millrace_topic_held_records";
@@ -39,23 +39,24 @@ final class HeldRecordGauges {
     }
 
     /// Replaces all values. The gauges of other topics and groups are removed.
-    void update(Map<Key, Long> held) {
+    void update(Map<Key, Long> all) {
+        if (all.size() > MAX_GAUGES) warnOnce();
+        var held = new TreeMap<Key, Long>();
+        all.entrySet().stream()
+                .sorted(Map.Entry.<Key, Long>comparingByValue().reversed().thenComparing(Map.Entry.comparingByKey()))
+                .limit(MAX_GAUGES)
+                .forEach(entry -> held.put(entry.getKey(), entry.getValue()));
         for (var key : List.copyOf(gauges.keySet())) {
             if (held.containsKey(key)) continue;
             gauges.remove(key);
             metrics.remove(NAME, key.labels());
         }
-        held.forEach((key, records) -> {
-            var gauge = gauges.get(key);
-            if (gauge == null && gauges.size() < MAX_GAUGES) gauge = register(key);
-            if (gauge != null) gauge.set(records);
-            else warnOnce();
-        });
+        held.forEach(
+                (key, records) -> gauges.computeIfAbsent(key, this::register).set(records));
     }
 
     private AtomicLong register(Key key) {
         var gauge = new AtomicLong();
-        gauges.put(key, gauge);
         metrics.gauge(
                 NAME,
                 ("Records that retention.consumers keeps because this group, the slowest, has not consumed them."

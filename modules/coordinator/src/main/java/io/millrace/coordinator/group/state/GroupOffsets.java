@@ -33,6 +33,7 @@ public final class GroupOffsets {
 
     private SplitProgress splitProgress = SplitProgress.NONE;
     private long heapBytes;
+    private long lastCommitMs;
 
     /// Whether there are neither committed offsets nor offsets of open transactions.
     public boolean isEmpty() {
@@ -60,6 +61,18 @@ public final class GroupOffsets {
 
     public void forgetSplitProgress() {
         splitProgress = SplitProgress.NONE;
+    }
+
+    /// In how many partitions an offset is committed.
+    public int committedCount() {
+        int count = 0;
+        for (var offsets : byTopic.values()) count += offsets.size();
+        return count;
+    }
+
+    /// The time of the latest commit, in milliseconds since 1970; 0 for none.
+    public long lastCommitMs() {
+        return lastCommitMs;
     }
 
     /// The topics that have committed offsets.
@@ -167,6 +180,7 @@ public final class GroupOffsets {
             heapBytes -= topicOffsets.heapBytes();
         }
         topicOffsets.put(partition, offset);
+        lastCommitMs = Math.max(lastCommitMs, offset.commitTimeMs());
         heapBytes += topicOffsets.heapBytes();
     }
 

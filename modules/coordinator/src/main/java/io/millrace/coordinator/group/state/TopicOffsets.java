@@ -81,6 +81,10 @@ final class TopicOffsets {
         setDeleted(partition, DeletedUnread.NONE);
     }
 
+    int size() {
+        return rows.size();
+    }
+
     boolean isEmpty() {
         return rows.size() == 0;
     }
