@@ -79,7 +79,7 @@ public final class RecordedRequest {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
                 if (partition.errorCode() == 0) client.onRead(topic.topicId(), "");
-                else onTopicError(topic.topicId(), "", partition.errorCode(), null);
+                else onTopicError(topic.topicId(), "", partition.errorCode(), partition.errorMessage());
                 if (partition.records() != null) bytes += partition.records().sizeInBytes();
             }
         }

@@ -11,6 +11,7 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.request.ApiHandler;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// AlterShareGroupOffsets, version 0: sets where a share group without members continues. The group is created if it
 /// does not exist.
@@ -126,9 +128,14 @@ public final class AlterShareGroupOffsetsHandler
             partitions.add(result.map(code -> new AlterShareGroupOffsetsResponsePartition()
                     .setPartitionIndex(partition.partitionIndex())
                     .setErrorCode(context.countError(code).code())
-                    .setErrorMessage(code == Errors.NONE ? null : code.message())));
+                    .setErrorMessage(messageOf(code))));
         }
         return Promise.allOf(partitions).map(response::setPartitions);
+    }
+
+    private static @Nullable String messageOf(Errors code) {
+        if (code == Errors.POLICY_VIOLATION) return ClientState.SHARE_STATES_FULL;
+        return code == Errors.NONE ? null : code.message();
     }
 
     private Promise<Errors> reset(

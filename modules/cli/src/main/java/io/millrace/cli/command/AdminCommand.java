@@ -27,7 +27,7 @@ public abstract class AdminCommand extends CliCommand {
     @Override
     public final int run() throws Exception {
         validate();
-        // whoever wants JSON expects no question
+        // a caller that wants JSON expects no question
         if (json) setContext(context().inScript());
         try (var admin = connectionOptions.admin(context())) {
             openAdmin = admin;

@@ -1,6 +1,7 @@
 package io.millrace.client.group;
 
 import io.millrace.client.Call;
+import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Effect;
@@ -8,6 +9,7 @@ import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.model.access.Operation;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -21,10 +23,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.AlterShareGroupOffsetsResponse;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
@@ -58,6 +62,7 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
     public void validate(RequestSender kafka) throws IOException, InterruptedException {
         var description = GroupDescription.find(kafka, group);
         if (description.isPresent()) ChangeRules.requireNoMembers(group, description.get());
+        else if (isShared) new ShareGroupRequests(kafka, new CoordinatorRequests(group)).requireRoom(offsets.size());
     }
 
     @Override
@@ -81,7 +86,14 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
     private <R extends ApiMessage> void send(RequestSender kafka, Call<R> call, Function<R, AbstractResponse> wrap)
             throws IOException, InterruptedException {
         var codeOf = wrap.andThen(ChangeRules::errorOf);
-        ChangeRules.check(group, codeOf.apply(new CoordinatorRequests(group).send(kafka, call, codeOf)));
+        var response = new CoordinatorRequests(group).send(kafka, call, codeOf);
+        var code = codeOf.apply(response);
+        if (code == Errors.POLICY_VIOLATION && response instanceof AlterShareGroupOffsetsResponseData altered) {
+            // without a reason for the whole group, single partitions were refused
+            var reason = altered.errorCode() == code.code() ? altered.errorMessage() : ClientState.SHARE_STATES_FULL;
+            ClientException.check(code.code(), reason, "group " + group);
+        }
+        ChangeRules.check(group, code);
     }
 
     private OffsetCommitRequestData commit() {

@@ -9,6 +9,7 @@ import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.ShareRoomField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -112,6 +113,27 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
             if (!partitions.isEmpty()) progress.put(topic.topicName(), partitions);
         }
         return progress;
+    }
+
+    /// Changes nothing. Nodes of older releases refuse nothing.
+    ///
+    /// @throws ClientException if the cluster's budgets do not let the group begin in so many further partitions
+    public void requireRoom(int partitions) throws IOException, InterruptedException {
+        if (partitions <= 0 || isBeforeShareGroups()) return;
+        var wanted = ShareRoomField.with(
+                partitions,
+                new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(coordinator.group())
+                        .setTopics(List.of()));
+        var response = coordinator.sendIfSupported(
+                kafka,
+                Call.of(new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted))),
+                each -> Errors.forCode(each.groups().getFirst().errorCode()));
+        if (response.isEmpty()) return;
+        var group = response.get().groups().getFirst();
+        // the change itself reports the other errors
+        if (group.errorCode() == Errors.POLICY_VIOLATION.code())
+            throw coordinator.refusal(Errors.POLICY_VIOLATION, Optional.ofNullable(group.errorMessage()));
     }
 
     /// Deletes the offsets in all partitions of these topics.

@@ -1,9 +1,11 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.SetOffsets;
+import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
@@ -19,9 +21,15 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Creates the group of a queue, with an offset in each partition of a topic that has none. That is the start
 /// of the log, since records before it would count as deleted unread.
-record BeginReading(String queue, String topic) implements Step {
+///
+/// @param plannedPartitions how many partitions earlier steps give the topic; 0 if they do not change it
+record BeginReading(String queue, String topic, int plannedPartitions) implements Step {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+    BeginReading(String queue, String topic) {
+        this(queue, topic, 0);
+    }
 
     @Override
     public String description() {
@@ -33,12 +41,21 @@ record BeginReading(String queue, String topic) implements Step {
         return List.of(Permission.onGroup(Operation.READ, queue), Permission.onTopic(Operation.READ, topic));
     }
 
-    /// The nodes take a moment to learn of a new topic, and another creation of the queue may be at this step too.
     @Override
     public List<Effect> effects() {
         return List.of(new Effect.QueueCreated(queue));
     }
 
+    /// This step is the last of a creation, so a full budget has to be noticed before the other steps run.
+    @Override
+    public void validate(RequestSender kafka) throws IOException, InterruptedException {
+        int partitions = Math.max(
+                plannedPartitions, QueueTopic.find(kafka, topic).leaders().size());
+        int begun = QueueParts.begun(kafka, queue).getOrDefault(topic, Set.of()).size();
+        new ShareGroupRequests(kafka, new CoordinatorRequests(queue)).requireRoom(partitions - begun);
+    }
+
+    /// The nodes take a moment to learn of a new topic, and another creation of the queue may be at this step too.
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + kafka.timeout().toNanos();
@@ -62,6 +79,7 @@ record BeginReading(String queue, String topic) implements Step {
             return Errors.NONE;
         } catch (ClientException e) {
             if (!(e.failure() instanceof Failure.Refused(var code, var _))) throw e;
+            if (code == Errors.POLICY_VIOLATION) throw e;
             // workers have created the group, and begin at the first record because of its settings
             return code == Errors.NON_EMPTY_GROUP ? Errors.NONE : code;
         }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Creates a queue: the settings of its group, its topic, its dead-letter topic, and the group itself.
 ///
@@ -57,6 +58,7 @@ public final class QueueCreation {
     private final DeadLetterTopic deadLetters;
     private final boolean isDeadLetterTopicAutomatic;
     private final boolean mayAddPartitions;
+    private final int plannedPartitions;
 
     private QueueCreation(RequestSender kafka, NewQueue wanted, Plan earlier) throws IOException, InterruptedException {
         var name = wanted.name();
@@ -77,6 +79,19 @@ public final class QueueCreation {
         this.isDeadLetterTopicAutomatic = DeadLetterTopic.isCreatedByCluster(kafka);
         this.mayAddPartitions = source.claim() == Claim.TAKE_OVER
                 || (source.claim() == Claim.SHARE && QueueSource.isAllowed(kafka, Operation.ALTER, name));
+        this.plannedPartitions = plannedPartitions(kafka, topicsOf(earlier).get(wanted.topicName()));
+    }
+
+    /// How many partitions the topic gets; 0 if it stays as it is.
+    ///
+    /// @param planned the topic, if an earlier step creates it
+    private int plannedPartitions(RequestSender kafka, @Nullable TopicSpec planned)
+            throws IOException, InterruptedException {
+        var chosen = planned == null ? wanted.partitions() : planned.partitions();
+        if (source.exists()) return mayAddPartitions && chosen != null ? chosen : 0;
+        if (chosen != null) return chosen;
+        var usual = ResourceConfig.ofAnyNode(kafka).number("num.partitions");
+        return usual == null ? 1 : usual.intValue();
     }
 
     /// Runs the [#plan], and plans again if a producer or another creation makes one of its topics first.
@@ -129,7 +144,10 @@ public final class QueueCreation {
         boolean isTopicFirst = source.claim() == Claim.SHARE || source.claim() == Claim.READ;
         return (isTopicFirst ? topic.then(group) : group.then(topic))
                 .then(deadLetters.creation(wanted, source.maxBytes(), isDeadLetterTopicAutomatic))
-                .then(hasBegun ? Plan.of() : Plan.of(new BeginReading(wanted.name(), wanted.topicName())));
+                .then(
+                        hasBegun
+                                ? Plan.of()
+                                : Plan.of(new BeginReading(wanted.name(), wanted.topicName(), plannedPartitions)));
     }
 
     private static Map<String, TopicSpec> topicsOf(Plan plan) {

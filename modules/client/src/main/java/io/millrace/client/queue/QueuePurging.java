@@ -11,6 +11,7 @@ import io.millrace.client.plan.Step;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.DeleteRecords;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PurgeDelayedRecords;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
                 : 0;
         var records = QueueCounts.unfinished(new QueueQueries(kafka).partitions(parts));
         var plan = planOf(parts, hasOwnTopic);
-        if (!hasOwnTopic && delayed > 0) plan = plan.then(Plan.of(new DropDelayed(name)));
+        if (!hasOwnTopic && delayed > 0) plan = plan.then(Plan.of(new PurgeDelayedRecords(name, Uuid.ZERO_UUID)));
         return new QueuePurging(name, plan, records, delayed);
     }
 
@@ -85,29 +86,6 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
         public void run(RequestSender kafka) throws IOException, InterruptedException {
             var ends = QueueTopic.find(kafka, topic).offsets(kafka, OffsetLookup.LATEST);
             SetOffsets.ofShareGroup(queue, topic, ends).run(kafka);
-        }
-    }
-
-    private record DropDelayed(String topic) implements Step {
-
-        @Override
-        public String description() {
-            return "delete the delayed records of topic " + topic;
-        }
-
-        @Override
-        public List<Permission> permissions() {
-            return List.of(Permission.onTopic(Operation.DELETE, topic));
-        }
-
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.DelayedRecordsDeleted(topic));
-        }
-
-        @Override
-        public void run(RequestSender kafka) throws IOException, InterruptedException {
-            DelayedRecordQueries.of(kafka).purge(topic, Uuid.ZERO_UUID);
         }
     }
 

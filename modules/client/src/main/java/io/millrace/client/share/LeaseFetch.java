@@ -90,7 +90,9 @@ final class LeaseFetch {
             throws InterruptedException {
         var name = nameOf(topicId);
         var code = Errors.forCode(data.errorCode());
-        if (code != Errors.NONE) {
+        if (code == Errors.POLICY_VIOLATION) {
+            onError(code, new ClientException(requests.refusal(code, data.errorMessage())));
+        } else if (code != Errors.NONE) {
             onError(code, TopicMetadata.refusal(requests.kafka(), code, name, "topic " + name, Operation.READ));
         } else if (!data.acquiredRecords().isEmpty()) {
             var partition = new PartitionId(topicId, data.partitionIndex());

@@ -144,6 +144,8 @@ final class ClientCauses {
                     "Client %s was refused a topic that you may not describe.".formatted(Phrases.client(client)),
                     "An administrator sees which topic it is:",
                     listCommand(client)));
+        var fullBudget = BudgetCauses.ofError(error);
+        if (fullBudget.isPresent()) return fullBudget;
         if (!REFUSALS.contains(code)) return Optional.empty();
         var message = error.message().isEmpty() ? code.message() : error.message();
         var summary = "A %s request of client %s was refused %s ago with %s: %s"

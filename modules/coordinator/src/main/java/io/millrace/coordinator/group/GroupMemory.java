@@ -14,6 +14,7 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.ShareGroup;
+import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
@@ -62,6 +63,9 @@ public final class GroupMemory {
         return switch (command) {
             case CommitOffsets commit
             when !mayCommit(groups.get(commit.group()), commit) -> Decision.reply(commit.token(), NO_GROUPS);
+            case AddShareState add
+            when !add.isRestore() && !groups.containsKey(add.group()) && groupsPercent() >= 100 ->
+                Decision.reply(add.token(), NO_GROUPS);
             case Join join -> joinRefusal(join.token(), groups.get(join.group()), join.memberRef());
             case ConsumerGroupHeartbeat join
             when join.epoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH ->

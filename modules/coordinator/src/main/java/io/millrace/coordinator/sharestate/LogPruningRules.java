@@ -3,6 +3,7 @@ package io.millrace.coordinator.sharestate;
 import io.millrace.coordinator.sharestate.ShareCommand.CheckLog;
 import io.millrace.coordinator.sharestate.ShareCommand.LogInspected;
 import io.millrace.coordinator.sharestate.ShareCommand.Pruning;
+import io.millrace.coordinator.sharestate.ShareCommand.TopicDeleted;
 import io.millrace.coordinator.sharestate.ShareCommand.WriteSnapshots;
 import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
 import io.millrace.coordinator.sharestate.ShareRecord.Snapshot;
@@ -39,6 +40,19 @@ final class LogPruningRules {
 
     static SetTimer<ShareCommand, ShareResponse> nextCheck(ShareCoordinatorConfig config) {
         return new SetTimer<>(TIMER_KEY, config.checkEveryMs(), new CheckLog());
+    }
+
+    /// Frees the budget at once, whatever the age of the states. A coordinator that has missed the deletion finds the
+    /// states in a later check.
+    static Decision<ShareCommand, ShareRecord, ShareResponse> deleteStates(
+            Map<SharePartition, StoredState> states, TopicDeleted deleted) {
+        var deletions = states.keySet().stream()
+                .filter(partition -> partition.topicId().equals(deleted.topicId()))
+                .limit(DELETIONS_PER_CHECK)
+                .<ShareRecord>map(Deleted::new)
+                .toList();
+        if (deletions.size() < DELETIONS_PER_CHECK) return new Decision<>(deletions, List.of());
+        return new Decision<>(deletions, List.of(new SetTimer<>("delete " + deleted.topicId(), 0, deleted)));
     }
 
     static Decision<ShareCommand, ShareRecord, ShareResponse> inspect(Map<SharePartition, StoredState> states) {

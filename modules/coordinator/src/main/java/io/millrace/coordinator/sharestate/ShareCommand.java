@@ -63,6 +63,12 @@ public sealed interface ShareCommand {
     /// Deletes the state, if there is one. Answered by [ShareResponse.Done].
     record Delete(long token, SharePartition partition) implements Request {}
 
+    /// Answered by [ShareResponse.Done] if the group could get so many further states here.
+    record CheckRoom(long token, String group, int states) implements ShareCommand {}
+
+    /// The metadata has deleted a topic or view: its states are deleted.
+    record TopicDeleted(Uuid topicId) implements ShareCommand {}
+
     /// The log has been replayed: starts the timer.
     record Loaded() implements ShareCommand {}
 

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.sharestate;
 
 import io.millrace.coordinator.sharestate.ShareCommand.CheckLog;
+import io.millrace.coordinator.sharestate.ShareCommand.CheckRoom;
 import io.millrace.coordinator.sharestate.ShareCommand.Delete;
 import io.millrace.coordinator.sharestate.ShareCommand.Initialize;
 import io.millrace.coordinator.sharestate.ShareCommand.Loaded;
@@ -8,6 +9,7 @@ import io.millrace.coordinator.sharestate.ShareCommand.LogInspected;
 import io.millrace.coordinator.sharestate.ShareCommand.LogPruned;
 import io.millrace.coordinator.sharestate.ShareCommand.Read;
 import io.millrace.coordinator.sharestate.ShareCommand.ReadSummary;
+import io.millrace.coordinator.sharestate.ShareCommand.TopicDeleted;
 import io.millrace.coordinator.sharestate.ShareCommand.Write;
 import io.millrace.coordinator.sharestate.ShareCommand.WriteSnapshots;
 import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
@@ -94,6 +96,9 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
                 states.containsKey(partition)
                         ? changeTo(new Deleted(partition), token, new Done())
                         : Decision.reply(token, new Done());
+            case CheckRoom(long token, var group, int count) ->
+                hasRoom(group, count) ? Decision.reply(token, new Done()) : refuse(token, Errors.POLICY_VIOLATION);
+            case TopicDeleted deleted -> LogPruningRules.deleteStates(states, deleted);
             case Loaded _ -> new Decision<>(List.of(), List.of(LogPruningRules.nextCheck(config)));
             case CheckLog _ -> LogPruningRules.inspect(states);
             case LogInspected inspected ->
@@ -115,7 +120,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         int epoch = stored == null ? Math.max(initialize.epoch(), unusedEpoch(nowMs)) : initialize.epoch();
         var initial = ShareState.initial(epoch, leaderEpoch, initialize.startOffset());
         if (stored == null) {
-            return states.size() >= config.maxStates() || usedPercent() >= 100
+            return !hasRoom(partition.group(), 1)
                     ? refuse(initialize.token(), Errors.POLICY_VIOLATION)
                     : changeTo(new Snapshot(partition, 0, initial, nowMs, nowMs), initialize.token(), new Done());
         }
@@ -123,6 +128,16 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         if (stored.state().epoch() >= initialize.epoch()) return refuse(initialize.token(), Errors.FENCED_STATE_EPOCH);
         var snapshot = new Snapshot(partition, stored.snapshotEpoch() + 1, initial, stored.createdMs(), nowMs);
         return changeTo(snapshot, initialize.token(), new Done());
+    }
+
+    /// The last state may exceed the budget.
+    private boolean hasRoom(String group, int count) {
+        return (long) states.size() + count <= config.maxStates()
+                && usedBytes + (count - 1) * stateBytes(group) < maxBytes;
+    }
+
+    private static long stateBytes(String group) {
+        return STATE_BYTES + (long) Character.BYTES * group.length();
     }
 
     /// An epoch that no deleted state had: the leader of a partition may still have one in memory, and would write
@@ -233,9 +248,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     private void count(SharePartition partition, int addedStates, int addedBatches) {
         batchCount += addedBatches;
         long withBatches = usedBytes + (long) addedBatches * ShareState.BATCH_BYTES;
-        long stateBytes =
-                STATE_BYTES + (long) Character.BYTES * partition.group().length();
-        usedBytes = withBatches + addedStates * stateBytes;
+        usedBytes = withBatches + addedStates * stateBytes(partition.group());
     }
 
     /// From 100 on, new states are refused. Any thread.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.state.GroupCommand.ExpireOffsets;
 import io.millrace.coordinator.group.state.GroupCommand.OffsetToCommit;
@@ -15,6 +16,7 @@ import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Committed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -92,5 +94,11 @@ class GroupMemoryTest {
         assertEquals(2 * offsets, shard.log.size());
         shard.advance(600_000);
         assertEquals(0, memory.groupsPercent());
+    }
+
+    @Test
+    void settingItsOffsetsCreatesNoShareGroupAtTheLimit() {
+        repeatUntilRefused(i -> commit("g" + i, "t", ""));
+        repeatUntilRefused(i -> shard.call(token -> new AddShareState(token, "queue-" + i, PartitionSet.EMPTY, false)));
     }
 }

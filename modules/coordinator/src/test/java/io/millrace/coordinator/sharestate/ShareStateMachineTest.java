@@ -343,4 +343,29 @@ class ShareStateMachineTest {
         }
         assertTrue(effects.stream().anyMatch(effect -> effect.toString().contains("DeleteRecordsTask")));
     }
+
+    /// Returns how many states were admitted.
+    private int fill(Uuid topicId) {
+        int count = 0;
+        while (submit(new Initialize(1, new SharePartition("g" + count, topicId, 0), 0, 0))
+                .equals(DONE)) count++;
+        return count;
+    }
+
+    @Test
+    void theRoomIsKnownInAdvanceAndADeletedTopicFreesItAtOnce() {
+        machine = new ShareStateMachine(config, 16 << 20);
+        submit(new Initialize(1, FIRST, 0, 0));
+        assertEquals(DONE, submit(new ShareCommand.CheckRoom(1, "g1000", 1_500)));
+        assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckRoom(1, "g1000", 2_000)));
+        var wide = new Uuid(9, 9);
+        assertTrue(fill(wide) > 1_500);
+        assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckRoom(1, "g", 1)));
+
+        var timer = assertInstanceOf(
+                SetTimer.class, execute(new ShareCommand.TopicDeleted(wide)).getFirst());
+        assertEquals(List.of(), execute((ShareCommand) timer.command()));
+        assertEquals(1, machine.size());
+        assertEquals(DONE, submit(new ShareCommand.CheckRoom(1, "g1000", 1_500)));
+    }
 }

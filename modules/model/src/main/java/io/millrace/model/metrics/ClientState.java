@@ -16,6 +16,10 @@ public enum ClientState {
     QUOTA_ENTITIES(64, 100),
     METRIC_SERIES(24, 100);
 
+    /// Why a share group cannot begin in a partition, and what to do.
+    public static final String SHARE_STATES_FULL = "the cluster's memory budget for share groups (share_states) is used"
+            + " up; delete unused queues, share groups or topics, or give all nodes a larger heap";
+
     private final int heapDivisor;
     private final int maxPercent;
 

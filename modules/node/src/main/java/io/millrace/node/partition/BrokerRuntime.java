@@ -159,7 +159,7 @@ public record BrokerRuntime(
             apis.onMetadataUpdate(shard, before);
             groups.onMetadataUpdate(shard, before);
             transactions.onMetadataUpdate(shard);
-            shares.onMetadataUpdate(shard);
+            shares.onMetadataUpdate(shard, before);
             delays.onMetadataUpdate(shard);
             if (tiering != null) tiering.onMetadataUpdate(shard, before);
             links.onMetadataUpdate(shard, before);

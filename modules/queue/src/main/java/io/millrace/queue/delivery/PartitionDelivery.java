@@ -437,11 +437,11 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         return refusal;
     }
 
-    /// The errors of the store as Kafka's leaders pass them on.
+    /// The errors of the store as Kafka's leaders pass them on. `POLICY_VIOLATION` stands for a full budget.
     private static Errors clientError(Errors code) {
         return switch (code) {
             case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH, NOT_LEADER_OR_FOLLOWER -> Errors.NOT_LEADER_OR_FOLLOWER;
-            case GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID -> code;
+            case GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, POLICY_VIOLATION -> code;
             default -> Errors.UNKNOWN_SERVER_ERROR;
         };
     }

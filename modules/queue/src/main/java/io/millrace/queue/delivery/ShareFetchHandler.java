@@ -10,6 +10,7 @@ import io.millrace.wire.LeaseField;
 import io.millrace.wire.LeaseField.Lease;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -20,6 +21,9 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
 
     /// Estimated heap of a waiting fetch per partition.
     private static final long WAITING_BYTES_PER_PARTITION = 512;
+
+    private static final Set<Errors> LASTING_REFUSALS =
+            Set.of(Errors.UNKNOWN_TOPIC_ID, Errors.SHARE_SESSION_NOT_FOUND, Errors.POLICY_VIOLATION);
 
     /// `ShareAcquireMode.RECORD_LIMIT`.
     private static final byte RECORD_LIMIT = 1;
@@ -127,14 +131,14 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
                 .flatMap(outcomes -> delayLastingRefusals(context, request, outcomes));
     }
 
-    /// The client tries again at once: for as long as an unknown topic is in its metadata, or an abandoned connection
-    /// has a newer session. So the response comes as late as an empty one.
+    /// The client tries again at once: for as long as an unknown topic is in its metadata, an abandoned connection
+    /// has a newer session, or a budget is full. So the response comes as late as an empty one.
     private static Promise<List<Outcome>> delayLastingRefusals(
             RequestContext context, ShareFetchRequestData request, List<Outcome> outcomes) {
         boolean isLasting = !outcomes.isEmpty()
                 && outcomes.stream()
                         .allMatch(outcome -> outcome.result() instanceof AcquireResult.Refused(var code)
-                                && (code == Errors.UNKNOWN_TOPIC_ID || code == Errors.SHARE_SESSION_NOT_FOUND));
+                                && LASTING_REFUSALS.contains(code));
         return isLasting ? delay(context, request, outcomes) : Promise.completed(outcomes);
     }
 
@@ -155,7 +159,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
             count += acquired.count();
         }
         session.pace().onDelivered(count, requests.deliveries().nowNs());
-        return new ShareFetchResponseBuilder(context)
+        return new ShareFetchResponseBuilder(context, session.lease() != null)
                 .build(outcomes, stored)
                 .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session));
     }

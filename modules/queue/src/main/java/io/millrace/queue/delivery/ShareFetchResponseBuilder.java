@@ -1,6 +1,7 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.queue.delivery.WaitingShareFetch.Outcome;
 import io.millrace.request.LeaderHints;
 import io.millrace.request.RequestContext;
@@ -22,10 +23,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 final class ShareFetchResponseBuilder {
 
     private final RequestContext context;
+    private final boolean isLease;
     private final LeaderHints hints;
     private final Map<PartitionId, PartitionData> partitions = new LinkedHashMap<>();
 
-    ShareFetchResponseBuilder(RequestContext context) {
+    /// @param isLease whether the request has a `LeaseField`
+    ShareFetchResponseBuilder(RequestContext context, boolean isLease) {
+        this.isLease = isLease;
         this.context = context;
         this.hints = new LeaderHints(context, 0);
     }
@@ -33,7 +37,7 @@ final class ShareFetchResponseBuilder {
     ShareFetchResponseData build(List<Outcome> outcomes, Map<PartitionId, Errors> acknowledged) {
         for (var outcome : outcomes) add(outcome);
         acknowledged.forEach((partition, code) -> {
-            var data = of(partition).setAcknowledgeErrorCode(code.code());
+            var data = of(partition).setAcknowledgeErrorCode(forClient(code).code());
             if (code != Errors.NONE) data.setAcknowledgeErrorMessage(code.message());
             addLeader(partition, code, data);
         });
@@ -74,12 +78,22 @@ final class ShareFetchResponseBuilder {
             // An abandoned connection of the member has begun a newer session, which ends with that connection.
             // Clients do not expect this error for a partition.
             case AcquireResult.Refused(var code) when code == Errors.SHARE_SESSION_NOT_FOUND -> {}
+            case AcquireResult.Refused(var code)
+            when code == Errors.POLICY_VIOLATION ->
+                data.setErrorCode(forClient(context.countError(code)).code())
+                        .setErrorMessage(ClientState.SHARE_STATES_FULL);
             case AcquireResult.Refused(var code) -> {
                 data.setErrorCode(context.countError(code).code()).setErrorMessage(code.message());
                 addLeader(outcome.partition(), code, data);
             }
             case AcquireResult.Nothing _, AcquireResult.Available _ -> {}
         }
+    }
+
+    /// Kafka's consumers fail at the error of a full budget, and would stop working on their other partitions. After
+    /// `UNKNOWN_SERVER_ERROR` they try again.
+    private Errors forClient(Errors code) {
+        return code == Errors.POLICY_VIOLATION && !isLease ? Errors.UNKNOWN_SERVER_ERROR : code;
     }
 
     private void addLeader(PartitionId partition, Errors code, PartitionData data) {

@@ -6,6 +6,7 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareRecord;
 import io.millrace.coordinator.sharestate.ShareResponse;
 import io.millrace.coordinator.sharestate.ShareStateMachine;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +60,19 @@ public final class ShareCoordinator {
 
     /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
     /// after the shard has applied a new metadata image.
-    public void onMetadataUpdate(Shard shard) {
+    ///
+    /// @param before the shard's previous image
+    public void onMetadataUpdate(Shard shard, ClusterImage before) {
         coordinators.onMetadataUpdate(shard);
+        var delta = shard.image().deltaSince(before);
+        for (var topic : delta.deleted()) onDeleted(shard, topic.id());
+        for (var view : delta.deletedViews()) onDeleted(shard, view.id());
+    }
+
+    private void onDeleted(Shard shard, Uuid topicId) {
+        if (shard.image().readableTopic(topicId).isPresent()) return;
+        var deleted = new ShareCommand.TopicDeleted(topicId);
+        coordinators.coordinatorsOn(shard).forEach(coordinator -> coordinator.execute(deleted));
     }
 
     /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.
@@ -78,6 +91,18 @@ public final class ShareCoordinator {
     /// The state of all share groups, wherever it is.
     public ShareStateStore stateStore() {
         return new RemoteShareStateStore(clients::of);
+    }
+
+    /// Tells whether share groups can begin in further partitions.
+    public ShareStateRoom room() {
+        return new ShareStateRoom(clients::of);
+    }
+
+    /// Whether no coordinator on this node lacks the room for so many further states of a group.
+    Promise<Boolean> hasRoom(Shard caller, String group, int states) {
+        return coordinators
+                .submitToEach(caller, token -> new ShareCommand.CheckRoom(token, group, states))
+                .map(answers -> !answers.containsValue(new ShareResponse.Refused(Errors.POLICY_VIOLATION)));
     }
 
     /// Its requests are rare and may be slow, like those for dead letters.
