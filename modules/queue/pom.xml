@@ -32,5 +32,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Kafka's own record classes, to compare ours with; no part of the product. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

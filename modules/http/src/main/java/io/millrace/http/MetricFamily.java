@@ -19,7 +19,7 @@ final class MetricFamily<M> {
     private static final Logger LOG = LoggerFactory.getLogger(MetricFamily.class);
 
     /// The heap of a metric with its labels, during a scrape.
-    private static final int METRIC_BYTES = 1_000;
+    static final int METRIC_BYTES = 1_000;
 
     /// The maximum number of metrics with one name. More of them indicate a mistake in the choice of labels;
     /// further ones are not recorded.

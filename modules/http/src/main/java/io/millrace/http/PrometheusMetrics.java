@@ -3,6 +3,7 @@ package io.millrace.http;
 import io.millrace.http.rest.metrics.SampledMetrics;
 import io.millrace.model.metrics.ClientSample;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.SharedHeap;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
@@ -45,6 +46,7 @@ public final class PrometheusMetrics implements Metrics {
     private final ConcurrentMap<String, String> kinds = new ConcurrentHashMap<>();
     private final Set<String> brokenGauges = ConcurrentHashMap.newKeySet();
     private final MetricsHistory history = new MetricsHistory(this);
+    private final SharedHeap sharedHeap = new SharedHeap(Runtime.getRuntime().maxMemory());
     private boolean jvmRegistered;
 
     /// Set by the thread that starts the node, and read by those that collect metrics.
@@ -101,6 +103,11 @@ public final class PrometheusMetrics implements Metrics {
     @Override
     public int maxSeries() {
         return MetricFamily.MAX_METRICS;
+    }
+
+    @Override
+    public SharedHeap sharedHeap() {
+        return sharedHeap;
     }
 
     /// Reads all metrics, on the calling thread.

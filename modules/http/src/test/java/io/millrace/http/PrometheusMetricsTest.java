@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.HeapSize;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -163,5 +165,18 @@ class PrometheusMetricsTest {
                 .lines()
                 .filter(line -> line.replaceFirst("# (HELP|TYPE) ", "").startsWith(prefix))
                 .toList();
+    }
+
+    @Test
+    void aSeriesTakesNoMoreThanItsBudgetCountsDuringAScrape() {
+        int count = 1_000;
+        var names = Set.of("millrace_lag", "millrace_read");
+        for (int i = 0; i < count; i++) {
+            String[] labels = {"group", "console-consumer-" + i, "topic", "orders-" + i, "partition", "" + i};
+            metrics.gauge("millrace_lag", "Lag.", new AtomicLong(i)::get, labels);
+            metrics.counter("millrace_read_total", "Records.", labels).add(i);
+        }
+        HeapSize.assertAtMost(
+                2L * count * MetricFamily.METRIC_BYTES, HeapSize.of(metrics, metrics.scrape(names)), metrics);
     }
 }

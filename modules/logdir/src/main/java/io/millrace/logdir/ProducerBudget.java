@@ -3,6 +3,7 @@ package io.millrace.logdir;
 import io.millrace.model.RateLimit;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.SharedHeap;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,6 +35,7 @@ public final class ProducerBudget {
     private static final long STANDALONE_BYTES = 4 << 20;
     private static final Duration BURST = Duration.ofSeconds(1);
 
+    private final SharedHeap shared;
     private final long limitBytes;
     private final Duration minIdle;
     private final RateLimit admissionRate;
@@ -55,6 +57,8 @@ public final class ProducerBudget {
                 "millrace_producers_refused_total", "Batches of new producers that were refused for lack of memory");
         this.idleEvictions = evictions(metrics, "idle");
         this.activeEvictions = evictions(metrics, "active");
+        this.shared = metrics.sharedHeap();
+        shared.track(usedBytes::get);
         ClientState.PRODUCERS.exportUsage(metrics, this::usedPercent);
     }
 
@@ -76,7 +80,7 @@ public final class ProducerBudget {
     /// @param hasOverflowed whether the log has got more producers than fit, as in a replay of its history. They
     ///                      only seem active then, and must not lock out all newcomers.
     public boolean tryAdmit(long logBytes, int addedBytes, boolean hasOverflowed, long nowNs) {
-        if (usedBytes.get() < limitBytes || isExempt(logBytes)) return true;
+        if (usedPercent() < 100 || isExempt(logBytes)) return true;
         boolean isFull = usedPercent() >= REFUSAL_PERCENT && logBytes > equalShareBytes() && !hasOverflowed;
         if (isFull || RateLimit.excessNs(admittedUntilNs.get(), nowNs) > 0) {
             refusals.add(1);
@@ -93,7 +97,7 @@ public final class ProducerBudget {
 
     /// The same for producers that may still retry.
     public boolean mustEvictActive(long logBytes) {
-        return usedPercent() >= ClientState.PRODUCERS.maxPercent() && logBytes > equalShareBytes();
+        return ownPercent() >= ClientState.PRODUCERS.maxPercent() && logBytes > equalShareBytes();
     }
 
     /// Counts the eviction of an idle producer.
@@ -118,6 +122,10 @@ public final class ProducerBudget {
     }
 
     public long usedPercent() {
+        return shared.usedPercent(ClientState.PRODUCERS, ownPercent());
+    }
+
+    private long ownPercent() {
         return usedBytes.get() * 100 / limitBytes;
     }
 

@@ -446,7 +446,7 @@ final class NodeStartup {
         peerNetwork.registerHandler(PeerApi.USER_REQUEST, new UserRequestHandler(broker.frameHandler()));
         var sessions =
                 http.sessions(listeners, local.monitoring().tls(), currentValues, passwordChecks, passwordKey, sso);
-        var restApi = http.restApi(sessions, metrics.samples(), schemaStore);
+        var restApi = http.restApi(sessions, metrics, schemaStore);
         peerNetwork.registerHandler(PeerApi.HTTP_MEMBER, HttpMembers.handler(restApi));
         peerNetwork.registerHandler(PeerApi.SAMPLED_METRICS, HttpMetrics.handler(restApi));
         broker.links().setBridges(resources.push(http.bridges(listeners)));

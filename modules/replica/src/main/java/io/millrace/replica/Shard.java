@@ -10,6 +10,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.net.Loop;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -123,6 +124,11 @@ public final class Shard {
     /// The id of this node.
     public int nodeId() {
         return context.nodeId();
+    }
+
+    /// The limit for the partitions and the state of clients on this node.
+    public SharedHeap sharedHeap() {
+        return context.metrics().sharedHeap();
     }
 
     /// The metadata image; it does not change within a task of the loop.

@@ -69,7 +69,7 @@ public final class AutoTopicCreator {
 
     public AutoTopicCreator(Quorum quorum, Shards shards, EffectiveConfig configs, Supplier<Uuid> newIds) {
         this(
-                (caller, command, _) -> quorum.submit(command, caller.loop()),
+                (caller, command, _) -> PartitionHeapCheck.submitIfFits(quorum, caller, command),
                 new MetadataBarrier(quorum, shards),
                 configs,
                 newIds);

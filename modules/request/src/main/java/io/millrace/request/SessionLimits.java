@@ -9,7 +9,7 @@ import io.millrace.model.metrics.ClientState;
 public record SessionLimits(int sessions, int partitions) {
 
     /// Estimated heap of a session per partition; an upper bound.
-    private static final long SESSION_BYTES_PER_PARTITION = 512;
+    public static final long SESSION_BYTES_PER_PARTITION = 512;
 
     /// Limits the partitions to as many as fit into the budget of `kind`.
     public static SessionLimits forHeap(ClientState kind, int sessions) {

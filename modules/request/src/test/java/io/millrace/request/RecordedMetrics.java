@@ -1,6 +1,7 @@
 package io.millrace.request;
 
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.SharedHeap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import java.util.function.LongSupplier;
 
 /// Metrics whose values a test can read.
 public final class RecordedMetrics implements Metrics {
+
+    private SharedHeap sharedHeap = SharedHeap.UNLIMITED;
 
     private final Map<String, AtomicLong> counters = new HashMap<>();
     private final Map<String, LongSupplier> gauges = new HashMap<>();
@@ -41,6 +44,16 @@ public final class RecordedMetrics implements Metrics {
     @Override
     public void gauge(String name, String help, LongSupplier read, String... labels) {
         gauges.put(key(name, labels), read);
+    }
+
+    /// Gives the code under test a limit for all its state.
+    public void setSharedHeap(SharedHeap heap) {
+        sharedHeap = heap;
+    }
+
+    @Override
+    public SharedHeap sharedHeap() {
+        return sharedHeap;
     }
 
     @Override

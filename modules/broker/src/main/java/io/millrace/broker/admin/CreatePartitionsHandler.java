@@ -9,6 +9,7 @@ import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
+import io.millrace.request.PartitionHeapCheck;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
@@ -64,11 +65,14 @@ public final class CreatePartitionsHandler
             RequestContext context, CreatePartitionsRequestData request, Iterator<Optional<String>> obstacles) {
         var requested = new ArrayList<NewPartitions>();
         var refused = new ArrayList<GrownTopic>();
+        var heap = new PartitionHeapCheck(context.shard());
         for (var topic : request.topics()) {
             var code = Errors.THROTTLING_QUOTA_EXCEEDED;
             var obstacle = obstacles.next();
             if (obstacle.isPresent())
                 refused.add(new GrownTopic(topic.name(), Errors.POLICY_VIOLATION, obstacle.get()));
+            else if (!fits(context, heap, topic))
+                refused.add(new GrownTopic(topic.name(), Errors.POLICY_VIOLATION, PartitionHeapCheck.REFUSAL));
             else if (request.validateOnly() || hasQuota(context, topic)) requested.add(newPartitions(topic));
             else refused.add(new GrownTopic(topic.name(), code, code.message()));
         }
@@ -89,6 +93,15 @@ public final class CreatePartitionsHandler
             var all = Stream.concat(refused.stream(), topics.stream()).toList();
             return barrier.whenUsable(context.shard(), ids).map(_ -> response(context, all));
         });
+    }
+
+    private static boolean fits(RequestContext context, PartitionHeapCheck heap, CreatePartitionsTopic topic) {
+        return context.image()
+                .topic(topic.name())
+                .map(existing -> heap.tryAdmit(
+                        topic.count() - existing.partitions().size(),
+                        existing.partitions().getFirst().replicas().size()))
+                .orElse(true);
     }
 
     private static boolean hasQuota(RequestContext context, CreatePartitionsTopic topic) {

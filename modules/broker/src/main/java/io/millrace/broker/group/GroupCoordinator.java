@@ -19,6 +19,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.retention.ConsumerRetention;
 import io.millrace.queue.retention.GroupPositionsHandler;
@@ -77,6 +78,7 @@ public final class GroupCoordinator
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
         var lagBudget = new LagBudget(context.metrics().maxSeries());
+        context.metrics().sharedHeap().track(lagBudget::usedBytes);
         this.lagMonitors = new PerShard<>(
                 shards, shard -> new GroupLagMonitor(shards, shard, context, logStarts, partitionEnds(), lagBudget));
         this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard, context.clock()));
@@ -221,16 +223,21 @@ public final class GroupCoordinator
         }
 
         @Override
-        public GroupStateMachine newStateMachine(long heapBytes) {
-            return new GroupStateMachine(config, heapBytes);
+        public GroupStateMachine newStateMachine(long heapBytes, SharedHeap shared) {
+            return new GroupStateMachine(config, heapBytes, shared);
         }
 
         @Override
         public List<Budget<GroupStateMachine>> budgets() {
             return List.of(
-                    new Budget<>(ClientState.GROUPS, groups -> groups.memory().groupsPercent()),
                     new Budget<>(
-                            ClientState.GROUP_MEMBERS, groups -> groups.memory().membersPercent()));
+                            ClientState.GROUPS,
+                            groups -> groups.memory().groupsPercent(),
+                            groups -> groups.memory().groupBytes()),
+                    new Budget<>(
+                            ClientState.GROUP_MEMBERS,
+                            groups -> groups.memory().membersPercent(),
+                            groups -> groups.memory().memberBytes()));
         }
 
         @Override

@@ -17,6 +17,9 @@ final class LagBudget {
     /// So many series may be for single partitions. The other offsets of a group share a sum.
     static final int MAX_PARTITION_SERIES = 10_000;
 
+    /// The heap of a series in the monitor, with its gauges.
+    static final long SERIES_BYTES = 1_000;
+
     /// The rank of a running group.
     static final long RUNNING = Long.MAX_VALUE - 1;
 
@@ -83,6 +86,10 @@ final class LagBudget {
     /// False while another loop still has the series. That loop gives the series up in its next round.
     boolean tryReserve() {
         return series.getAndUpdate(count -> count < maxSeries ? count + 1 : count) < maxSeries;
+    }
+
+    long usedBytes() {
+        return series.get() * SERIES_BYTES;
     }
 
     void release() {

@@ -13,6 +13,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
@@ -157,13 +158,14 @@ public final class TransactionCoordinator implements TxnCommandRouter {
         }
 
         @Override
-        public TxnStateMachine newStateMachine(long heapBytes) {
-            return new TxnStateMachine(config, heapBytes, () -> firstProducerId);
+        public TxnStateMachine newStateMachine(long heapBytes, SharedHeap shared) {
+            return new TxnStateMachine(config, heapBytes, shared, () -> firstProducerId);
         }
 
         @Override
         public List<Budget<TxnStateMachine>> budgets() {
-            return List.of(new Budget<>(ClientState.TRANSACTIONAL_IDS, TxnStateMachine::usedPercent));
+            return List.of(new Budget<>(
+                    ClientState.TRANSACTIONAL_IDS, TxnStateMachine::usedPercent, TxnStateMachine::usedBytes));
         }
 
         @Override

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.HeapSize;
+import io.millrace.request.SessionLimits;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -107,5 +109,16 @@ class FetchSessionCacheTest {
         sessions.remove(first.id());
         sessions.remove(first.id());
         assertEquals(0, sessions.partitions());
+    }
+
+    @Test
+    void sessionsTakeNoMoreThanTheirBudgetCounts() {
+        var cache = new FetchSessionCache(100, 1_000, new Random(1));
+        for (int i = 0; i < 100; i++) {
+            var session = Objects.requireNonNull(cache.open(wants(0, 2), true, 0));
+            assertTrue(cache.update(session, wants(0, 2), seconds(1)));
+        }
+        HeapSize.assertAtMost(
+                cache.partitions() * SessionLimits.SESSION_BYTES_PER_PARTITION, HeapSize.of(cache), cache);
     }
 }

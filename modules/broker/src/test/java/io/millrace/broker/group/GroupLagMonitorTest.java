@@ -18,6 +18,7 @@ import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.HeapSize;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -25,6 +26,7 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.RemoteReader;
 import io.millrace.replica.TimeResult;
+import io.millrace.request.RecordedMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,9 +35,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -507,5 +511,19 @@ class GroupLagMonitorTest {
         fixture.loops.get(1).hasEnded = true;
         runRound();
         assertEquals(List.of(1L, 0L), List.of(records("g", 0), records("g", 1)));
+    }
+
+    @Test
+    void aSeriesTakesNoMoreThanTheSharedHeapCounts() {
+        var metrics = new RecordedMetrics();
+        var budget = new LagBudget(1_000);
+        var series = new LagSeries(0, budget, metrics, _ -> {});
+        var sources = IntStream.range(0, 500)
+                .mapToObj(i -> new GroupLagMonitor.Source("console-consumer-" + i, 1, false, 0, _ -> {}))
+                .toList();
+        for (var source : series.beginRound(1, sources, 0))
+            Objects.requireNonNull(series.findOrAdd(new PartitionLag.Key(source.group(), "orders", 0)))
+                    .onMeasured(PartitionLag.Measurement.of(1, 0, 0, 10, 100));
+        HeapSize.assertAtMost(budget.usedBytes(), HeapSize.of(series), series);
     }
 }

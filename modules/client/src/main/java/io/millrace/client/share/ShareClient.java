@@ -9,6 +9,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.Operation;
+import io.millrace.model.metrics.SharedHeap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,12 +41,13 @@ public final class ShareClient implements AutoCloseable {
     /// Messages take at most about an eighth of the heap.
     ///
     /// @param waitPermits one for each request that may wait; further requests are refused
-    public ShareClient(Semaphore waitPermits) {
-        this(waitPermits, MAX_IDLE, FETCH_TIMEOUT, Runtime.getRuntime().maxMemory() / 8);
+    /// @param heap        limits the members
+    public ShareClient(Semaphore waitPermits, SharedHeap heap) {
+        this(waitPermits, MAX_IDLE, FETCH_TIMEOUT, Runtime.getRuntime().maxMemory() / 8, heap);
     }
 
-    ShareClient(Semaphore waitPermits, Duration maxIdle, Duration fetchTimeout, long maxMemoryBytes) {
-        this.members = new ShareMembers(maxIdle, fetchTimeout);
+    ShareClient(Semaphore waitPermits, Duration maxIdle, Duration fetchTimeout, long maxMemoryBytes, SharedHeap heap) {
+        this.members = new ShareMembers(maxIdle, fetchTimeout, heap);
         this.memory = new ReceiveMemory(maxMemoryBytes);
         this.waitPermits = waitPermits;
     }

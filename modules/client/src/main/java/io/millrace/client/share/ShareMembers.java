@@ -3,6 +3,7 @@ package io.millrace.client.share;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.model.metrics.SharedHeap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ final class ShareMembers {
 
     /// Requests that need a further member are refused.
     private static final int MAX_MEMBERS = 5_000;
+
+    /// The heap of a member with its thread.
+    private static final long MEMBER_BYTES = 8_000;
 
     /// For how long [#close] waits for the members to leave. The others are removed after their session.
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
@@ -60,6 +64,7 @@ final class ShareMembers {
         }
     }
 
+    private final SharedHeap heap;
     private final Duration maxIdle;
     private final Duration fetchTimeout;
     private final Map<ShareMember.Key, Entry> entries = new HashMap<>();
@@ -69,7 +74,9 @@ final class ShareMembers {
 
     /// @param maxIdle a member leaves at its next heartbeat after this time without a request
     /// @param fetchTimeout see [WaitingReceives#WaitingReceives]
-    ShareMembers(Duration maxIdle, Duration fetchTimeout) {
+    ShareMembers(Duration maxIdle, Duration fetchTimeout, SharedHeap heap) {
+        this.heap = heap;
+        heap.track(this::usedBytes);
         this.maxIdle = maxIdle;
         this.fetchTimeout = fetchTimeout;
     }
@@ -81,7 +88,8 @@ final class ShareMembers {
             if (isClosed) throw new ClientException(new Failure.Stopping());
             var entry = entries.get(key);
             if (entry == null) {
-                if (entries.size() >= MAX_MEMBERS) throw new ClientException(new Failure.TooManyMembers());
+                if (entries.size() >= MAX_MEMBERS || !heap.admits(usedBytes(), MEMBER_BYTES))
+                    throw new ClientException(new Failure.TooManyMembers());
                 entry = new Entry(new ShareMember(key, kafka));
                 entries.put(key, entry);
                 entry.heartbeats.start();
@@ -89,6 +97,11 @@ final class ShareMembers {
             entry.requests++;
             return entry;
         }
+    }
+
+    /// Any thread may call it without the lock, and may then see an earlier count.
+    private long usedBytes() {
+        return entries.size() * MEMBER_BYTES;
     }
 
     private void live(Entry entry) {

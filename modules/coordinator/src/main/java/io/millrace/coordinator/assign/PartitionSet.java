@@ -16,9 +16,14 @@ public record PartitionSet(Map<Uuid, Set<Integer>> byTopic) {
     public PartitionSet {
         var copy = new TreeMap<Uuid, Set<Integer>>();
         byTopic.forEach((topic, partitions) -> {
-            if (!partitions.isEmpty()) copy.put(topic, Collections.unmodifiableSet(new TreeSet<>(partitions)));
+            if (!partitions.isEmpty()) copy.put(topic, PartitionIndexes.copyOf(partitions));
         });
-        byTopic = Collections.unmodifiableMap(copy);
+        byTopic = switch (copy.size()) {
+            case 0 -> Collections.emptyMap();
+            case 1 ->
+                Collections.singletonMap(copy.firstKey(), copy.firstEntry().getValue());
+            default -> Collections.unmodifiableMap(copy);
+        };
     }
 
     public Set<Integer> partitions(Uuid topic) {

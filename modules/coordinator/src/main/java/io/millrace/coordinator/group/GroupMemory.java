@@ -19,6 +19,7 @@ import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat
 import io.millrace.coordinator.group.state.StreamsGroup;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.statemachine.Decision;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -44,6 +45,7 @@ public final class GroupMemory {
             Errors.POLICY_VIOLATION,
             "the coordinator has no memory for more members; close unused consumers, or give the nodes a larger heap");
 
+    private final SharedHeap shared;
     private final long maxGroupBytes;
     private final long maxMemberBytes;
 
@@ -51,7 +53,8 @@ public final class GroupMemory {
     private volatile long groupBytes;
     private volatile long memberBytes;
 
-    GroupMemory(long heapBytes) {
+    GroupMemory(long heapBytes, SharedHeap shared) {
+        this.shared = shared;
         maxGroupBytes = ClientState.GROUPS.budgetBytes(heapBytes);
         maxMemberBytes = ClientState.GROUP_MEMBERS.budgetBytes(heapBytes);
     }
@@ -92,12 +95,25 @@ public final class GroupMemory {
 
     /// From 100 on, new groups are refused. Any thread.
     public long groupsPercent() {
-        return (groupBytes + Math.max(0, memberBytes - maxMemberBytes)) * 100 / maxGroupBytes;
+        return shared.usedPercent(
+                ClientState.GROUPS, (groupBytes + Math.max(0, memberBytes - maxMemberBytes)) * 100 / maxGroupBytes);
     }
 
     /// From 100 on, new members are refused. Any thread.
     public long membersPercent() {
-        return memberBytes * 100 / (maxMemberBytes + Math.max(0, maxGroupBytes - groupBytes));
+        long own = memberBytes * 100 / (maxMemberBytes + Math.max(0, maxGroupBytes - groupBytes));
+        long withoutBorrowing = Math.min(99, memberBytes * 100 / maxMemberBytes);
+        return shared.usedPercent(ClientState.GROUP_MEMBERS, withoutBorrowing) >= 100 ? Math.max(100, own) : own;
+    }
+
+    /// The heap of the groups with their offsets. Any thread.
+    public long groupBytes() {
+        return groupBytes;
+    }
+
+    /// The heap of the members. Any thread.
+    public long memberBytes() {
+        return memberBytes;
     }
 
     private static long bytesWithoutMembers(@Nullable Group group) {
@@ -110,7 +126,8 @@ public final class GroupMemory {
 
     private boolean mayCommit(@Nullable Group group, CommitOffsets commit) {
         if (group == null) return groupsPercent() < 100;
-        if (groupBytes < maxGroupBytes * ClientState.GROUPS.maxPercent() / 100) return true;
+        if (shared.usedPercent(ClientState.GROUPS, groupBytes * 100 / maxGroupBytes) < ClientState.GROUPS.maxPercent())
+            return true;
         for (var offset : commit.offsets()) {
             var current = group.offsets().committed(offset.topic(), offset.partition());
             int chars = offset.metadata() == null ? 0 : offset.metadata().length();

@@ -20,6 +20,7 @@ import io.millrace.coordinator.sharestate.ShareResponse.Done;
 import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.StateMachine;
@@ -49,16 +50,20 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// The heap of a state without its group id and batches.
     private static final int STATE_BYTES = 280;
 
+    /// The name in a [RecordLock]. Locks last for seconds, so they do not count in the budget.
+    private static final long HOLDER_BYTES = 64;
+
     /// Groups stall if they cannot store batches, so these may take this many times the budget.
     private static final int BATCH_BUDGET_FACTOR = 4;
 
     private final ShareCoordinatorConfig config;
+    private final SharedHeap shared;
     private final long maxBytes;
     private final long maxBatches;
     private final Map<SharePartition, StoredState> states = new LinkedHashMap<>();
-    private int batchCount;
 
-    /// Written on the loop of the shard, and read by the threads that collect metrics.
+    // Written on the loop of the shard, and read by the threads that collect metrics or admit state.
+    private volatile int batchCount;
     private volatile long usedBytes;
 
     /// The largest epoch of a deleted state.
@@ -72,11 +77,12 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
 
     /// Without a budget for the heap.
     public ShareStateMachine(ShareCoordinatorConfig config) {
-        this(config, Long.MAX_VALUE);
+        this(config, Long.MAX_VALUE, SharedHeap.UNLIMITED);
     }
 
     /// @param heapBytes this shard's part of the heap, from which its budget follows
-    public ShareStateMachine(ShareCoordinatorConfig config, long heapBytes) {
+    public ShareStateMachine(ShareCoordinatorConfig config, long heapBytes, SharedHeap shared) {
+        this.shared = shared;
         this.config = config;
         this.maxBytes = ClientState.SHARE_STATES.budgetBytes(heapBytes);
         this.maxBatches = Math.min(config.maxBatches(), maxBytes / ShareState.BATCH_BYTES * BATCH_BUDGET_FACTOR);
@@ -133,7 +139,8 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// The last state may exceed the budget.
     private boolean hasRoom(String group, int count) {
         return (long) states.size() + count <= config.maxStates()
-                && usedBytes + (count - 1) * stateBytes(group) < maxBytes;
+                && usedBytes + (count - 1) * stateBytes(group) < maxBytes
+                && usedPercent() < 100;
     }
 
     private static long stateBytes(String group) {
@@ -246,14 +253,20 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     }
 
     private void count(SharePartition partition, int addedStates, int addedBatches) {
-        batchCount += addedBatches;
+        int batches = batchCount + addedBatches;
+        batchCount = batches;
         long withBatches = usedBytes + (long) addedBatches * ShareState.BATCH_BYTES;
         usedBytes = withBatches + addedStates * stateBytes(partition.group());
     }
 
     /// From 100 on, new states are refused. Any thread.
     public long usedPercent() {
-        return usedBytes * 100 / maxBytes;
+        return shared.usedPercent(ClientState.SHARE_STATES, usedBytes * 100 / maxBytes);
+    }
+
+    /// The heap of the states, if every batch is locked by another holder. Any thread.
+    public long usedBytes() {
+        return usedBytes + batchCount * HOLDER_BYTES;
     }
 
     /// The number of states.

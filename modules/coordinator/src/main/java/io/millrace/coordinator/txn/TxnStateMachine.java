@@ -19,6 +19,7 @@ import io.millrace.coordinator.txn.TxnRecord.TransactionCompleted;
 import io.millrace.coordinator.txn.TxnRecord.TransactionalIdExpired;
 import io.millrace.coordinator.txn.TxnResponse.Described;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
@@ -48,6 +49,7 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
     private static final long PARTITION_BYTES = 120;
 
     private final TxnCoordinatorConfig config;
+    private final SharedHeap shared;
     private final long maxBytes;
     private final LongSupplier firstProducerId;
     private final Map<String, TransactionMetadata> transactions = new LinkedHashMap<>();
@@ -60,12 +62,14 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
 
     /// Without a budget for the heap.
     public TxnStateMachine(TxnCoordinatorConfig config) {
-        this(config, Long.MAX_VALUE, () -> 0);
+        this(config, Long.MAX_VALUE, SharedHeap.UNLIMITED, () -> 0);
     }
 
     /// @param heapBytes this shard's part of the heap, from which its budget follows
     /// @param firstProducerId the first that the cluster has issued since its last full outage
-    public TxnStateMachine(TxnCoordinatorConfig config, long heapBytes, LongSupplier firstProducerId) {
+    public TxnStateMachine(
+            TxnCoordinatorConfig config, long heapBytes, SharedHeap shared, LongSupplier firstProducerId) {
+        this.shared = shared;
         this.firstProducerId = firstProducerId;
         this.config = config;
         this.maxBytes = ClientState.TRANSACTIONAL_IDS.budgetBytes(heapBytes);
@@ -132,7 +136,12 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
 
     /// From 100 on, new ids are refused. Any thread.
     public long usedPercent() {
-        return usedBytes * 100 / maxBytes;
+        return shared.usedPercent(ClientState.TRANSACTIONAL_IDS, usedBytes * 100 / maxBytes);
+    }
+
+    /// The heap of the state. Any thread.
+    public long usedBytes() {
+        return usedBytes;
     }
 
     /// The number of transactional ids.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.coordinator.group.state.AssignmentProtocol;
+import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.state.GroupRecord;
@@ -13,6 +14,8 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.ShareGroupCommand;
+import io.millrace.model.HeapSize;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +68,11 @@ public final class GroupStateMachineHost {
     }
 
     public GroupStateMachineHost(GroupCoordinatorConfig config, long heapBytes) {
-        stateMachine = new GroupStateMachine(config, heapBytes);
+        this(config, heapBytes, SharedHeap.UNLIMITED);
+    }
+
+    public GroupStateMachineHost(GroupCoordinatorConfig config, long heapBytes, SharedHeap shared) {
+        stateMachine = new GroupStateMachine(config, heapBytes, shared);
     }
 
     public long nowMs() {
@@ -180,6 +187,18 @@ public final class GroupStateMachineHost {
         log.forEach(next.stateMachine::apply);
         next.log.addAll(log);
         return next;
+    }
+
+    /// Fails if the groups with their timers take more heap than their budgets count.
+    ///
+    /// @param cluster the metadata, which all coordinators share
+    public void assertHeapIsCounted(ClusterView cluster) {
+        var memory = stateMachine.memory();
+        long emptyBytes = HeapSize.of(new GroupStateMachine(GroupCoordinatorConfig.defaults()), cluster);
+        HeapSize.assertAtMost(
+                memory.groupBytes() + memory.memberBytes(),
+                HeapSize.of(stateMachine, timers, cluster) - emptyBytes,
+                stateMachine);
     }
 
     // Commands:

@@ -21,7 +21,9 @@ import io.millrace.coordinator.sharestate.ShareRecord.Update;
 import io.millrace.coordinator.sharestate.ShareResponse.Done;
 import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
+import io.millrace.model.HeapSize;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.statemachine.Effect.Reply;
 import io.millrace.model.statemachine.Effect.RunTask;
 import io.millrace.model.statemachine.Effect.SetTimer;
@@ -189,7 +191,7 @@ class ShareStateMachineTest {
 
     @Test
     void theHeapLimitsTheStates() {
-        machine = new ShareStateMachine(config, 4_000);
+        machine = new ShareStateMachine(config, 4_000, SharedHeap.UNLIMITED);
         submit(new Initialize(1, FIRST, 0, 0));
         assertEquals(refused(Errors.POLICY_VIOLATION), submit(new Initialize(1, SECOND, 0, 0)));
         assertEquals(DONE, submit(write(FIRST, 0, 0, 0, batch(0, 1, AVAILABLE, 1))));
@@ -354,7 +356,7 @@ class ShareStateMachineTest {
 
     @Test
     void theRoomIsKnownInAdvanceAndADeletedTopicFreesItAtOnce() {
-        machine = new ShareStateMachine(config, 16 << 20);
+        machine = new ShareStateMachine(config, 16 << 20, SharedHeap.UNLIMITED);
         submit(new Initialize(1, FIRST, 0, 0));
         assertEquals(DONE, submit(new ShareCommand.CheckRoom(1, "g1000", 1_500)));
         assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckRoom(1, "g1000", 2_000)));
@@ -367,5 +369,30 @@ class ShareStateMachineTest {
         assertEquals(List.of(), execute((ShareCommand) timer.command()));
         assertEquals(1, machine.size());
         assertEquals(DONE, submit(new ShareCommand.CheckRoom(1, "g1000", 1_500)));
+    }
+
+    @Test
+    void statesTakeNoMoreThanTheirBudgetCounts() {
+        long before = HeapSize.of(machine);
+        var partitions = new ArrayList<SharePartition>();
+        // each request has its own name and id
+        for (int i = 0; i < 1_000; i++) partitions.add(new SharePartition("queue-" + i / 10, new Uuid(4, 4), i % 10));
+        for (var partition : partitions) {
+            submit(new Initialize(1, partition, 0, 0));
+            var progress = new Progress(OffsetSet.EMPTY, 7);
+            assertEquals(DONE, submit(new Write(1, partition, 0, 1, 100, 0, List.of(), progress)));
+        }
+        HeapSize.assertAtMost(machine.usedBytes(), HeapSize.of(machine) - before, machine);
+
+        for (var partition : partitions) {
+            var batches = new ArrayList<StateBatch>();
+            for (int i = 0; i < 5; i++) {
+                var lock = new RecordLock(new Uuid(5, i).toString(), 30_000, nowMs + 30_000);
+                batches.add(new StateBatch(
+                        new OffsetRange(100 + i, 101 + i), DeliveryState.AVAILABLE, 1, Pause.NONE, lock));
+            }
+            assertEquals(DONE, submit(new Write(1, partition, 0, 1, 100, 0, batches)));
+        }
+        HeapSize.assertAtMost(machine.usedBytes(), HeapSize.of(machine) - before, machine);
     }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.HeapSize;
+import io.millrace.model.metrics.SharedHeap;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -170,7 +172,7 @@ class InitProducerIdRulesTest {
 
     @Test
     void withoutMemoryOnlyNewIdsAreRefused() {
-        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000, () -> 0);
+        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000, SharedHeap.UNLIMITED, () -> 0);
         var known = new TxnCommand.InitProducerId(1, "known", 1_000, ProducerIdAndEpoch.NONE, 1);
         var other = new TxnCommand.InitProducerId(2, "other", 1_000, ProducerIdAndEpoch.NONE, 2);
         small.decide(known, 0).records().forEach(small::apply);
@@ -197,5 +199,26 @@ class InitProducerIdRulesTest {
             shard.refused(Errors.PRODUCER_FENCED, end(running, true));
             shard.refused(Errors.PRODUCER_FENCED, initProducerId(running));
         }
+    }
+
+    @Test
+    void idsTakeNoMoreThanTheirBudgetCounts() {
+        var host = new TxnStateMachineHost();
+        long before = HeapSize.of(host.stateMachine);
+        for (int i = 0; i < 800; i++) {
+            var id = "payments-" + i;
+            var producer = host.ready((token, freshId) ->
+                    new TxnCommand.InitProducerId(token, id, 60_000, ProducerIdAndEpoch.NONE, freshId));
+            var partitions = TxnStateMachineHost.set(new TxnPartition("orders", 0), new TxnPartition("orders", 1));
+            host.done((token, _) ->
+                    new TxnCommand.AddPartitions(token, id, producer, partitions, TransactionMetadata.TV_2));
+        }
+        HeapSize.assertAtMost(
+                host.stateMachine.usedBytes(), HeapSize.of(host.stateMachine) - before, host.stateMachine);
+
+        host.advance(61_000);
+        host.writeMarkers();
+        HeapSize.assertAtMost(
+                host.stateMachine.usedBytes(), HeapSize.of(host.stateMachine) - before, host.stateMachine);
     }
 }

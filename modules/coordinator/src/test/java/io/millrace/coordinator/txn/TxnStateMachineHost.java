@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.record.ProducerIdRanges;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -35,7 +37,7 @@ final class TxnStateMachineHost {
 
     record Timer(long atMs, long order, TxnCommand command) {}
 
-    private long firstProducerId;
+    private final AtomicLong firstProducerId = new AtomicLong();
     final TxnStateMachine stateMachine = newStateMachine();
     private final TxnStateMachine replayedMachine = newStateMachine();
     final List<TxnRecord> log = new ArrayList<>();
@@ -52,12 +54,13 @@ final class TxnStateMachineHost {
     private long nextId = 1_000;
 
     private TxnStateMachine newStateMachine() {
-        return new TxnStateMachine(TxnCoordinatorConfig.defaults(), Long.MAX_VALUE, () -> firstProducerId);
+        return new TxnStateMachine(
+                TxnCoordinatorConfig.defaults(), Long.MAX_VALUE, SharedHeap.UNLIMITED, firstProducerId::get);
     }
 
     void onFullOutage() {
         nextId += ProducerIdRanges.firstId("c");
-        firstProducerId = nextId;
+        firstProducerId.set(nextId);
     }
 
     long nowMs() {

@@ -107,8 +107,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         this.requestPermits = new Semaphore(maxRequests);
         var waitPermits = new Semaphore(maxRequests - maxRequests / 10); // the others do not wait
         var newRecords = new NewRecords(fetches, waitPermits);
-        this.shares = new ShareClient(waitPermits);
-        this.members = new GroupMembers(newRecords, otherNodes);
+        this.shares = new ShareClient(waitPermits, metrics.heap());
+        this.members = new GroupMembers(newRecords, otherNodes, metrics.heap());
         addRoutes(newRecords, codecs);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.http.rest.message.RecordCodecs;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.metrics.SampledMetrics;
+import io.millrace.model.metrics.SharedHeap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ class ApiDescriptionTest {
                     throw new UnsupportedOperationException();
                 },
                 (_, _) -> false,
-                new MetricsSources(NOTHING_MEASURED, (_, _) -> Optional.empty()),
+                new MetricsSources(NOTHING_MEASURED, (_, _) -> Optional.empty(), SharedHeap.UNLIMITED),
                 new RecordCodecs((_, _, _, _) -> List.of(), (_, _, _, _) -> List.of()),
                 100);
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.disk.TestClock;
 import io.millrace.log.LogFixture;
 import io.millrace.logdir.ProducerBudget;
+import io.millrace.model.HeapSize;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
@@ -171,5 +172,15 @@ class RecentProducersTest {
     @Test
     void anotherReplicaGetsTheLatestProducersAndOpenTransactions() throws IOException {
         assertRestoresTheLatest(ProducerSnapshot.encodeLatest(largeSnapshot(), 4_600), 100);
+    }
+
+    @Test
+    void producersTakeNoMoreThanTheirBudgetCounts() {
+        long before = HeapSize.of(producers);
+        for (int sequence = 0; sequence < 8; sequence++) {
+            for (int id = 0; id < CAPACITY; id++) append(producers, 1_000 + id, sequence);
+            long countedBytes = (budget.usedPercent() + 1) * CAPACITY * ProducerState.MAX_BYTES / 100;
+            HeapSize.assertAtMost(countedBytes, HeapSize.of(producers) - before, producers);
+        }
     }
 }

@@ -34,6 +34,11 @@ public interface Metrics {
         return Integer.MAX_VALUE;
     }
 
+    /// Where the kinds of state whose usage these metrics export add up their heap.
+    default SharedHeap sharedHeap() {
+        return SharedHeap.UNLIMITED;
+    }
+
     /// Removes all metrics of `name` with exactly these labels, such as those of a deleted topic.
     void remove(String name, String... labels);
 

@@ -10,10 +10,10 @@ import io.millrace.config.OidcSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TlsSettings;
+import io.millrace.http.PrometheusMetrics;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.rest.message.RecordCodecs;
 import io.millrace.http.rest.metrics.MetricsSources;
-import io.millrace.http.rest.metrics.SampledMetrics;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.schemas.SchemaApi;
 import io.millrace.http.schemas.SchemaAppends;
@@ -129,14 +129,14 @@ public final class RestApiStartup {
     }
 
     /// @param metrics what this node has measured
-    public RestApi restApi(KafkaSessions sessions, SampledMetrics metrics, SchemaStore schemas) {
+    public RestApi restApi(KafkaSessions sessions, PrometheusMetrics metrics, SchemaStore schemas) {
         var node = nodeSession("new records", "");
         var rules = AccessSettings.rules(config.values());
         return new RestApi(
                 sessions,
                 (id, request, timeout) -> node.send(id, Call.of(request).withVersion(NodeFetches.VERSION), timeout),
                 new HttpMembers(peers, loops),
-                new MetricsSources(metrics, new HttpMetrics(peers, loops.getFirst())),
+                new MetricsSources(metrics.samples(), new HttpMetrics(peers, loops.getFirst()), metrics.sharedHeap()),
                 new RecordCodecs(new SchemaRecordEncoder(schemas, rules), new SchemaRecordDecoder(schemas, rules)),
                 config.maxHttpRequests());
     }

@@ -39,6 +39,7 @@ import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.DiskUsage;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.NodeSettingsCheck;
+import io.millrace.request.PartitionHeapCheck;
 import io.millrace.request.login.DelegationTokenSecrets;
 import io.millrace.request.login.PasswordChecks;
 import io.millrace.request.login.SaslLogin;
@@ -125,6 +126,7 @@ public record BrokerRuntime(
             List<Loop> loops, ShardContext context, Quorum quorum, EffectiveConfig configs, Config config) {
         var shards = PartitionTasks.createShards(loops, context);
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
+        context.metrics().sharedHeap().track(() -> PartitionHeapCheck.reservedBytes(quorum.image(), context.nodeId()));
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
         shards.setExtensions(List.of(PartitionViews.factory(context, shards), delays.extensionFactory()));

@@ -5,6 +5,7 @@ import io.millrace.coordinator.delivery.Acknowledgement;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.DeliveryStall;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.SharedHeap;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +52,10 @@ public final class DeliveryMetrics {
 
     public DeliveryMetrics(Metrics metrics) {
         this.metrics = metrics;
+    }
+
+    SharedHeap sharedHeap() {
+        return metrics.sharedHeap();
     }
 
     /// The counters of a group and a topic. Callers must not keep them.

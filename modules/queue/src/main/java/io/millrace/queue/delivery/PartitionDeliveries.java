@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The deliveries from the partitions of one event loop. Belongs to that loop.
 ///
-/// A delivery exists while share sessions or leases use it, and for a minute longer if it knows much of the
-/// backlog. Then the state is forgotten, and the next session reads it again.
+/// A delivery exists while share sessions or leases use it, and for a minute longer after a count, within the
+/// [DeliveryBudget]. Then the state is forgotten, and the next session reads it again.
 final class PartitionDeliveries {
 
     /// How long a fetch waits for a partition that is being opened.
@@ -45,10 +45,18 @@ final class PartitionDeliveries {
     private final Map<Long, Set<Use>> bySession = new HashMap<>();
 
     private final DeliveryLoop loop;
+    private final DeliveryBudget budget;
     private boolean isChecking;
     private boolean isDraining;
 
-    PartitionDeliveries(Shard shard, DeliveryContext context, DeliveryMetrics metrics, LookaheadMemory memory) {
+    PartitionDeliveries(
+            Shard shard,
+            DeliveryContext context,
+            DeliveryMetrics metrics,
+            LookaheadMemory memory,
+            DeliveryBudget budget) {
+        this.budget = budget;
+        budget.track(deliveries::size);
         this.shard = shard;
         this.loop =
                 new DeliveryLoop(shard, context, new DeliverySettingsCache(shard, context.configs()), metrics, memory);
@@ -101,6 +109,8 @@ final class PartitionDeliveries {
             deliveries.remove(key);
             return Promise.completed(new AcquireResult.Refused(existing.refusal()));
         }
+        if (existing == null && !budget.admitsAnother())
+            return Promise.completed(new AcquireResult.Refused(Errors.POLICY_VIOLATION));
         var delivery = existing != null && existing.isCurrent() ? existing : create(key, partition);
         if (session.lease() == null)
             bySession.computeIfAbsent(session.id(), _ -> new LinkedHashSet<>()).add(new Use(key, request.member()));
@@ -178,7 +188,10 @@ final class PartitionDeliveries {
             if (!(found instanceof Shard.LookupResult.Local(var partition)) || !partition.isLeader())
                 return Promise.completed(Optional.empty());
             if (isNew) return Promise.completed(Optional.of(countForNewGroup(key, partition)));
-            return current(key, partition, stored).count();
+            return current(key, partition, stored).count(budget.mayKeepIdle()).map(counts -> {
+                removeIfIdle(key);
+                return counts;
+            });
         });
     }
 

@@ -42,6 +42,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
 
     private boolean isLoading;
     private boolean isReading;
+    private int runningCounts;
 
     /// Whether something has changed during the read in progress, which may not have seen it.
     private boolean wasBusy;
@@ -87,7 +88,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     boolean isIdle() {
         long nowMs = context.nowMs();
         boolean isUsed = members.count(nowMs) > 0 || !waiting.isEmpty() || nowMs < keepUntilMs;
-        return !isUsed && !isLoading && !isReading && (state == null || state.isIdle());
+        return !isUsed && runningCounts == 0 && !isLoading && !isReading && (state == null || state.isIdle());
     }
 
     /// Whether a share session has records or is about to get some, or an acknowledgement is not stored yet.
@@ -318,8 +319,18 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     }
 
     /// Counts the unfinished records. Empty if the state cannot be read, or was replaced since it was read.
-    Promise<Optional<DeliveryCounts>> count() {
-        keepUntilMs = context.nowMs() + KEEP_MS;
+    ///
+    /// @param mayKeep whether it may begin to stay in memory for the next count
+    Promise<Optional<DeliveryCounts>> count(boolean mayKeep) {
+        if (mayKeep || context.nowMs() < keepUntilMs) keepUntilMs = context.nowMs() + KEEP_MS;
+        runningCounts++;
+        return count().map(counts -> {
+            runningCounts--;
+            return counts;
+        });
+    }
+
+    private Promise<Optional<DeliveryCounts>> count() {
         if (state == null) load();
         var known = state;
         if (refusal != Errors.NONE) return Promise.completed(Optional.empty());

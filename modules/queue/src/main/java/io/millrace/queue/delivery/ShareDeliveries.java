@@ -21,8 +21,9 @@ public final class ShareDeliveries {
     public ShareDeliveries(Shards shards, DeliveryContext context, DeliveryMetrics metrics, LookaheadMemory memory) {
         this.shards = shards;
         this.context = context;
+        var budget = new DeliveryBudget(metrics.sharedHeap());
         this.byLoop = shards.all().stream()
-                .map(shard -> new PartitionDeliveries(shard, context, metrics, memory))
+                .map(shard -> new PartitionDeliveries(shard, context, metrics, memory, budget))
                 .toList();
         shards.all().getFirst().loop().execute(() -> scheduleRemoval(metrics));
     }

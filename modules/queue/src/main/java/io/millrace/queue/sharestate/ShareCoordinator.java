@@ -11,6 +11,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.replica.PerShard;
@@ -146,13 +147,14 @@ public final class ShareCoordinator {
         }
 
         @Override
-        public ShareStateMachine newStateMachine(long heapBytes) {
-            return new ShareStateMachine(config, heapBytes);
+        public ShareStateMachine newStateMachine(long heapBytes, SharedHeap shared) {
+            return new ShareStateMachine(config, heapBytes, shared);
         }
 
         @Override
         public List<Budget<ShareStateMachine>> budgets() {
-            return List.of(new Budget<>(ClientState.SHARE_STATES, ShareStateMachine::usedPercent));
+            return List.of(new Budget<>(
+                    ClientState.SHARE_STATES, ShareStateMachine::usedPercent, ShareStateMachine::usedBytes));
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.millrace.request.coordinator;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.StateMachine;
 import io.millrace.replica.Shard;
@@ -32,12 +33,12 @@ public interface CoordinatorKind<M extends StateMachine<C, R, A>, C, R, A> {
     /// Creates an empty state machine.
     ///
     /// @param heapBytes its part of the heap, from which its budgets follow
-    M newStateMachine(long heapBytes);
+    M newStateMachine(long heapBytes, SharedHeap shared);
 
     /// A budget of a state machine.
     ///
-    /// @param usedPercent may be called on any thread
-    record Budget<M>(ClientState kind, ToLongFunction<M> usedPercent) {}
+    /// @param usedPercent may be called on any thread, as may `usedBytes`
+    record Budget<M>(ClientState kind, ToLongFunction<M> usedPercent, ToLongFunction<M> usedBytes) {}
 
     /// The budgets that each state machine has.
     default List<Budget<M>> budgets() {

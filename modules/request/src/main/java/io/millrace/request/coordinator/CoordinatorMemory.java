@@ -2,10 +2,11 @@ package io.millrace.request.coordinator;
 
 import io.millrace.model.metrics.ClientState;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.SharedHeap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,11 +25,16 @@ final class CoordinatorMemory<M> {
     private static final long MIN_PART_BYTES = 2 << 20;
 
     private final List<CoordinatorKind.Budget<M>> budgets;
+    private final SharedHeap shared;
     private final Set<M> stateMachines = ConcurrentHashMap.newKeySet();
     private final Set<ClientState> reported = ConcurrentHashMap.newKeySet();
 
+    /// Of the internal topic. Written by the event loops, and read by every thread that admits state.
+    private volatile int partitions;
+
     CoordinatorMemory(List<CoordinatorKind.Budget<M>> budgets, Metrics metrics) {
         this.budgets = budgets;
+        this.shared = metrics.sharedHeap();
         for (var budget : budgets)
             budget.kind()
                     .exportUsage(
@@ -37,12 +43,25 @@ final class CoordinatorMemory<M> {
                                     .mapToLong(budget.usedPercent())
                                     .max()
                                     .orElse(0));
+        shared.track(this::reservedBytes);
+    }
+
+    /// What the state takes if this node has to take over all partitions, judged by the partitions that it has.
+    private long reservedBytes() {
+        long bytes = 0;
+        int count = 0;
+        for (var stateMachine : stateMachines) {
+            for (var budget : budgets) bytes += budget.usedBytes().applyAsLong(stateMachine);
+            count++;
+        }
+        return count == 0 ? 0 : bytes * Math.max(count, partitions) / count;
     }
 
     /// Creates the state machine for one of so many partitions, and counts it until [#release].
-    M allocate(int partitions, LongFunction<M> factory) {
+    M allocate(int partitions, BiFunction<Long, SharedHeap, M> factory) {
+        this.partitions = partitions;
         var stateMachine =
-                factory.apply(Math.max(MIN_PART_BYTES, Runtime.getRuntime().maxMemory() / partitions));
+                factory.apply(Math.max(MIN_PART_BYTES, Runtime.getRuntime().maxMemory() / partitions), shared);
         stateMachines.add(stateMachine);
         return stateMachine;
     }

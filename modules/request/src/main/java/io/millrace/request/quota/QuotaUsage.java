@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class QuotaUsage {
 
     /// The heap of an entry whose user and client id have usual lengths.
-    private static final int ENTRY_BYTES = 400;
+    static final int ENTRY_BYTES = 400;
 
     /// With more than 50,000, a cleanup would hold up its loop.
     static final int MAX_SHARERS = Math.clamp(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.HeapSize;
 import io.millrace.request.quota.ClientQuotas.Quota;
 import java.util.ArrayList;
 import java.util.Map;
@@ -78,5 +79,13 @@ class QuotaUsageTest {
         assertEquals(SECOND_NS, usage.add(quota("one more"), 1100, SECOND_NS));
         assertEquals(SECOND_NS, usage.excessNs(quota("one more"), SECOND_NS), "others were forgotten instead");
         assertEquals(SECOND_NS, usage.add(quota("c1"), 100, SECOND_NS), "but not this one");
+    }
+
+    @Test
+    void anEntryTakesNoMoreThanItsBudgetCounts() {
+        int count = 800;
+        for (int i = 0; i < 2 * count; i++) usage.add(quota("consumer-billing-%036d".formatted(i % count)), 1000, 0);
+        assertEquals(count, usage.size());
+        HeapSize.assertAtMost((long) count * QuotaUsage.ENTRY_BYTES, HeapSize.of(usage), usage);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.model.InsertionOrdered;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,7 +47,10 @@ public record ConsumerGroupMember(String id, Metadata metadata, CurrentAssignmen
                 new Metadata(null, null, new GroupCommand.Client("", ""), -1, Set.of(), "", null, null);
 
         public Metadata {
-            topics = InsertionOrdered.copyOf(new TreeSet<>(topics));
+            // most members read one topic, and a hash set would be a sixth of their heap
+            topics = topics.size() == 1
+                    ? Collections.singleton(topics.iterator().next())
+                    : InsertionOrdered.copyOf(new TreeSet<>(topics));
         }
     }
 

@@ -511,4 +511,24 @@ class StreamsGroupRulesTest {
                 List.of(new Subtopology(
                         "0", List.of(sources), List.of(), changelogs, List.of(), List.of(), List.of())));
     }
+
+    @Test
+    void membersTakeNoMoreThanTheirBudgetCounts() {
+        cluster = TestClusterView.NOTHING.with("in", 60).with("log", 60);
+        host = new GroupStateMachineHost(config);
+        host.submit(new GroupCommand.Loaded(cluster));
+        var threads = new ArrayList<StreamThread>();
+        for (int i = 0; i < 30; i++) threads.add(new StreamThread("thread-%029d".formatted(i)));
+        for (int round = 0; round < 6; round++) {
+            threads.forEach(StreamThread::beat);
+            host.runTasks();
+            host.advance(2_000);
+        }
+        assertEquals(
+                60,
+                threads.stream()
+                        .mapToInt(thread -> thread.owned.active().size())
+                        .sum());
+        host.assertHeapIsCounted(cluster);
+    }
 }

@@ -12,6 +12,7 @@ import io.millrace.client.read.Wakeup;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.model.metrics.SharedHeap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,6 +26,10 @@ import java.util.regex.Pattern;
 public final class GroupMembers {
 
     private static final int MAX_MEMBERS = 20_000;
+
+    /// The heap of a member with its thread.
+    private static final long MEMBER_BYTES = 8_000;
+
     private static final String COOKIE = "millrace-member";
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
@@ -41,11 +46,14 @@ public final class GroupMembers {
         }
     }
 
+    private final SharedHeap heap;
     private final NewRecords newRecords;
     private final OtherNodes otherNodes;
     private final Map<MemberKey, Entry> members = new HashMap<>();
 
-    public GroupMembers(NewRecords newRecords, OtherNodes otherNodes) {
+    public GroupMembers(NewRecords newRecords, OtherNodes otherNodes, SharedHeap heap) {
+        this.heap = heap;
+        heap.track(this::usedBytes);
         this.newRecords = newRecords;
         this.otherNodes = otherNodes;
     }
@@ -66,7 +74,7 @@ public final class GroupMembers {
             var key = id.isEmpty() ? unusedKey(kafka, user, group, topic) : new MemberKey(user, group, id);
             var entry = members.get(key);
             if (entry == null) {
-                if (members.size() >= MAX_MEMBERS)
+                if (members.size() >= MAX_MEMBERS || !heap.admits(usedBytes(), MEMBER_BYTES))
                     throw Problem.of(503, "busy", "this node has too many members of groups", "ask another node");
                 entry = new Entry(new GroupMember(key, topic, kafka, options));
                 members.put(key, entry);
@@ -82,6 +90,11 @@ public final class GroupMembers {
             entry.polls++;
             return new GroupSource(entry, kafka, options, isStream);
         }
+    }
+
+    /// Any thread may call it without the lock, and may then see an earlier count.
+    private long usedBytes() {
+        return members.size() * MEMBER_BYTES;
     }
 
     /// What the client calls its member; empty if it leaves that to this node.

@@ -1,0 +1,60 @@
+package io.millrace.model.metrics;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+
+/// The limit for the partitions of a node and the state of its clients together. Their budgets add up to more than
+/// the heap, because few nodes need all of them. Any thread may use it.
+///
+/// At this limit every budget counts as full. A kind of state that takes very little is exempt, so that abandoned
+/// state of one kind does not lock out all clients.
+public final class SharedHeap {
+
+    /// Is never full, and counts nothing.
+    public static final SharedHeap UNLIMITED = new SharedHeap(0);
+
+    /// The rest is for requests, caches and the node itself.
+    public static final int MAX_HEAP_PERCENT = 80;
+
+    /// A kind of state is exempt below this part of the heap.
+    private static final int EXEMPT_DIVISOR = 128;
+
+    private final long heapBytes;
+
+    /// One for each kind of state, added while the node starts.
+    private final List<LongSupplier> users = new CopyOnWriteArrayList<>();
+
+    /// @param heapBytes 0 for no limit
+    public SharedHeap(long heapBytes) {
+        this.heapBytes = heapBytes;
+    }
+
+    /// Counts a kind of state from now on. Any thread calls `usedBytes`.
+    public void track(LongSupplier usedBytes) {
+        if (heapBytes > 0) users.add(usedBytes);
+    }
+
+    /// Whether a kind of state that takes `usedBytes` may grow by `addedBytes`.
+    public boolean admits(long usedBytes, long addedBytes) {
+        return heapBytes == 0 || usedBytes + addedBytes < heapBytes / EXEMPT_DIVISOR || usedPercent(addedBytes) < 100;
+    }
+
+    /// How full a budget counts as that is itself used to `ownPercent`: at least 100 while the shared limit is
+    /// reached.
+    public long usedPercent(ClientState kind, long ownPercent) {
+        if (heapBytes == 0 || admits(kind.budgetBytes(heapBytes) / 100 * ownPercent, 0)) return ownPercent;
+        return Math.max(ownPercent, usedPercent(0));
+    }
+
+    private long usedPercent(long addedBytes) {
+        long bytes = addedBytes;
+        for (var user : users) bytes += user.getAsLong();
+        return bytes * 100 / (heapBytes * MAX_HEAP_PERCENT / 100);
+    }
+
+    /// The whole heap; 0 for no limit.
+    public long heapBytes() {
+        return heapBytes;
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.request;
+
+import io.millrace.config.ViewSettings;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
+import io.millrace.metadata.controller.TopicCommand.CreateTopics;
+import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.placement.NodeSettings;
+import io.millrace.model.PartitionMemory;
+import io.millrace.model.Promise;
+import io.millrace.model.metrics.SharedHeap;
+import io.millrace.quorum.Quorum;
+import io.millrace.replica.Shard;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Refuses new partitions for which the state of clients has left no room in the [SharedHeap]. The controller does
+/// not know that state, so the node that gets the request takes itself as typical. An instance serves one request,
+/// and counts what it has admitted.
+public final class PartitionHeapCheck {
+
+    /// The reason of a refusal, and what to do.
+    public static final String REFUSAL =
+            "Groups, producers and other state of clients leave no heap for these partitions."
+                    + " Delete unused groups, queues or topics, or give all nodes a larger heap (MILLRACE_JVM_OPTS=-Xmx...).";
+
+    private final ClusterImage image;
+    private final SharedHeap heap;
+    private final long usedBytes;
+    private long admittedBytes;
+
+    public PartitionHeapCheck(Shard shard) {
+        this.image = shard.image();
+        this.heap = shard.sharedHeap();
+        this.usedBytes = reservedBytes(image, shard.nodeId());
+    }
+
+    /// What the partitions of a node take when all of them are active.
+    public static long reservedBytes(ClusterImage image, int node) {
+        var counts = image.partitionCounts();
+        return counts.replicas().getOrDefault(node, 0) * PartitionMemory.ACTIVE_REPLICA_BYTES
+                + counts.all() * PartitionMemory.METADATA_BYTES;
+    }
+
+    /// Whether so many new partitions fit. Partitions that exceed their own budget are left to the controller, whose
+    /// refusal says more.
+    public boolean tryAdmit(int partitions, int replicationFactor) {
+        if (partitions <= 0) return true;
+        int nodes = Math.max(1, NodeSettings.countTakingReplicas(image));
+        long replicas = Math.ceilDiv((long) partitions * Math.clamp(replicationFactor, 1, nodes), nodes);
+        long bytes = admittedBytes
+                + replicas * PartitionMemory.ACTIVE_REPLICA_BYTES
+                + partitions * PartitionMemory.METADATA_BYTES;
+        if (usedBytes + bytes > heap.heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100) return true;
+        if (!heap.admits(usedBytes, bytes)) return false;
+        admittedBytes = bytes;
+        return true;
+    }
+
+    /// Submits the topics that fit, and adds the refusals of the other topics to the controller's response.
+    static Promise<ControllerResponse> submitIfFits(Quorum quorum, Shard caller, CreateTopics command) {
+        var check = new PartitionHeapCheck(caller);
+        var admitted = new ArrayList<NewTopic>();
+        var refused = new ArrayList<CreatedTopic>();
+        for (var topic : command.topics()) {
+            if (check.tryAdmit(topic, command.defaults())) admitted.add(topic);
+            else refused.add(new CreatedTopic(topic.name(), Errors.POLICY_VIOLATION, REFUSAL, null, Map.of()));
+        }
+        if (refused.isEmpty()) return quorum.submit(command, caller.loop());
+        if (admitted.isEmpty()) return Promise.completed(new TopicsCreated(refused));
+        var rest = new CreateTopics(admitted, command.defaults(), command.seed(), command.validateOnly());
+        return quorum.submit(rest, caller.loop())
+                .map(response -> response instanceof TopicsCreated(var created)
+                        ? new TopicsCreated(Stream.concat(created.stream(), refused.stream())
+                                .toList())
+                        : response);
+    }
+
+    /// Internal topics are always admitted, views have no partitions, and the controller refuses existing topics.
+    private boolean tryAdmit(NewTopic topic, CreationDefaults defaults) {
+        if (TopicNameRules.isInternal(topic.name())
+                || topic.setting(ViewSettings.SOURCE.name()) != null
+                || image.readableTopic(topic.name()).isPresent()) return true;
+        var assigned = topic.assignments();
+        if (!assigned.isEmpty())
+            return tryAdmit(assigned.size(), assigned.getFirst().replicas().size());
+        return tryAdmit(
+                topic.partitions() == -1 ? defaults.partitions() : topic.partitions(),
+                topic.replicationFactor() == -1 ? defaults.replicationFactor() : topic.replicationFactor());
+    }
+}

@@ -1,0 +1,140 @@
+package io.millrace.acceptance;
+
+import static io.millrace.acceptance.StateFlood.PARTITIONS;
+import static io.millrace.acceptance.StateFlood.TOPIC;
+import static io.millrace.acceptance.TestTopics.get;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node with the smallest default heap whose budgets are all full at once. It exits if it runs out of memory.
+@MillraceOnly("Kafka has no budgets")
+@Tag("full")
+@Tag("clients")
+class FullBudgetsScenario {
+
+    @TempDir
+    private Path directory;
+
+    private final int port = Ports.free();
+    private final String bootstrap = "127.0.0.1:" + port;
+
+    @Test
+    void theStateOfClientsFillsTheHeapAndThenPartitionsAreRefused() throws Exception {
+        List<Object> stored;
+        try (var node = start();
+                var admin = TestTopics.admin(bootstrap);
+                var rpc = RawConnection.connect(port, Await.DEFAULT_TIMEOUT)) {
+            var topicId = get(admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
+                    .topicId(TOPIC));
+            assertServes(rpc, 0);
+            createCoordinators(admin);
+            var flood = new StateFlood(rpc, topicId);
+            var accepted = List.of(
+                    flood.shareGroups(),
+                    flood.transactionalIds(),
+                    flood.producers(),
+                    flood.fetchSessions(),
+                    flood.shareSessions(),
+                    flood.groups(),
+                    flood.members());
+            assertFalse(accepted.contains(0), accepted::toString);
+            assertRefusesPartitions(admin);
+            assertRefusesAQueue(admin);
+            assertServes(rpc, 1);
+            stored = stored(admin);
+            node.kill9();
+        }
+        try (var _ = start();
+                var admin = TestTopics.admin(bootstrap);
+                var rpc = RawConnection.connect(port, Await.DEFAULT_TIMEOUT)) {
+            assertEquals(stored, stored(admin));
+            assertServes(rpc, 2);
+        }
+    }
+
+    private ChildProcess start() throws IOException {
+        var settings = "listeners=PLAINTEXT://%s\nhttp.listen=127.0.0.1:%d\nlog.dirs=%s\nlog.durability=page-cache"
+                .formatted(bootstrap, Ports.free(), directory.resolve("data"));
+        return Millrace.start(directory, settings, "-Xmx256m");
+    }
+
+    /// The floods do not repeat requests while coordinators load.
+    private static void createCoordinators(Admin admin) {
+        get(admin.fenceProducers(List.of("first")).all());
+        get(admin.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)))
+                .all());
+        get(admin.listGroups().all());
+        get(admin.listTransactions().all());
+    }
+
+    /// An empty node takes them.
+    private static void assertRefusesPartitions(Admin admin) {
+        var created = admin.createTopics(List.of(new NewTopic("wide", 9_000, (short) 1)));
+        var refusal = assertThrows(ExecutionException.class, created.all()::get).getCause();
+        assertInstanceOf(PolicyViolationException.class, refusal);
+        assertTrue(String.valueOf(refusal).contains("state of clients"), String.valueOf(refusal));
+    }
+
+    /// Produces and fetches, and from the second time on commits for an existing group.
+    private static void assertServes(RawConnection rpc, int time) throws IOException {
+        var appended = BatchRequests.send(rpc, TOPIC, 0, BatchRequests.uncompressed("record " + time));
+        assertEquals(0, appended.errorCode());
+        var fetch = BatchRequests.fetchRequest(TOPIC, 0, appended.baseOffset(), 10_000, 1 << 20);
+        var fetched = BatchRequests.onlyPartition(rpc.<FetchResponseData>call(ApiKeys.FETCH, 12, fetch));
+        assertTrue(fetched.records().sizeInBytes() > 0);
+        if (time == 0) return;
+        var commit = StateFlood.commit("group-100", 1 + time);
+        assertEquals(
+                Errors.NONE, StateFlood.codeOf(rpc.<OffsetCommitResponseData>call(ApiKeys.OFFSET_COMMIT, 8, commit)));
+    }
+
+    private void assertRefusesAQueue(Admin admin) {
+        var before = get(admin.listTopics().names());
+        var command = Millrace.spawn(directory, "queue", "create", "mails", "--bootstrap", bootstrap);
+        assertEquals(1, command.awaitExit(Await.DEFAULT_TIMEOUT));
+        assertTrue(command.transcript().contains("larger heap"), command::transcript);
+        assertEquals(before, get(admin.listTopics().names()));
+        assertFalse(groups(admin).contains("mails"));
+    }
+
+    private static List<String> groups(Admin admin) {
+        return get(admin.listGroups().all()).stream()
+                .map(GroupListing::groupId)
+                .sorted()
+                .toList();
+    }
+
+    private static List<Object> stored(Admin admin) {
+        return List.of(
+                groups(admin),
+                get(admin.listTopics().names()),
+                get(admin.listTransactions().all()).size(),
+                get(admin.listConsumerGroupOffsets("group-0").partitionsToOffsetAndMetadata()),
+                get(admin.listShareGroupOffsets(Map.of("queue-0", new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo("queue-0"))
+                        .keySet());
+    }
+}
