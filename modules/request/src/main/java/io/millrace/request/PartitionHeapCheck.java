@@ -48,8 +48,8 @@ public final class PartitionHeapCheck {
                 + counts.all() * PartitionMemory.METADATA_BYTES;
     }
 
-    /// Whether so many new partitions fit. Partitions that exceed their own budget are left to the controller, whose
-    /// refusal says more.
+    /// Whether so many new partitions fit. Partitions that exceed their own budget are left to the controller,
+    /// whose refusal says more.
     public boolean tryAdmit(int partitions, int replicationFactor) {
         if (partitions <= 0) return true;
         int nodes = Math.max(1, NodeSettings.countTakingReplicas(image));

@@ -5,8 +5,9 @@ import org.apache.kafka.common.protocol.Message;
 
 /// Asks whether the budgets have room for so many further states of a share group, and changes nothing.
 ///
-/// A client adds the field to a group in DescribeShareGroupOffsets, and gets `POLICY_VIOLATION` if there is no room.
-/// The group's coordinator adds it to ReadShareGroupStateSummary, and a node without room adds it to its response.
+/// A client adds the field to a group in DescribeShareGroupOffsets, and gets `POLICY_VIOLATION` if there is no
+/// room. The group's coordinator adds it to ReadShareGroupStateSummary, and a node without room adds it to its
+/// response.
 public final class ShareRoomField {
 
     private ShareRoomField() {}

@@ -34,8 +34,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Fills the budgets of a node with few requests. Each method goes on until it is refused with the documented error,
-/// and returns how many requests were accepted.
+/// Fills the budgets of a node with few requests. Each method goes on until it is refused with the documented
+/// error, and returns how many requests were accepted.
 ///
 /// @param topicId of [#TOPIC]
 record StateFlood(RawConnection rpc, Uuid topicId) {

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Divides a node's lag series among its groups. The [GroupLagMonitor]s of all event loops share it.
 ///
 /// Each group gets one series before any group gets more, the running groups first, and then the groups that were
-/// active last. Only the partitions of running groups may displace the series of other groups, from half of the budget.
+/// active last. Only the partitions of running groups may displace the series of other groups, from half of the
+/// budget.
 final class LagBudget {
 
     /// So many series may be for single partitions. The other offsets of a group share a sum.

@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable set of the indexes of partitions, in ascending order and in four bytes each. Every member of a group
-/// has several such sets.
+/// An immutable set of the indexes of partitions, in ascending order and in four bytes each. Every member of a
+/// group has several such sets.
 final class PartitionIndexes extends AbstractSet<Integer> {
 
     private final int[] indexes;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Lets a schedule forget cancellations: reads the log before them, and writes which records they have cancelled.
 /// The records that go on waiting are not written again.
 ///
-/// Every record that an earlier cancellation applies to has a [Discarded] entry before the [Swept] entry. So a leader
-/// that replays the log forgets the same cancellations, and needs no more memory than its predecessor.
+/// Every record that an earlier cancellation applies to has a [Discarded] entry before the [Swept] entry. So a
+/// leader that replays the log forgets the same cancellations, and needs no more memory than its predecessor.
 final class CancellationSweep {
 
     private static final long IDLE = -1;

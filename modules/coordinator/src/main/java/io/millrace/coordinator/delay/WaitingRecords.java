@@ -34,8 +34,8 @@ final class WaitingRecords {
         for (long offset = offsets.first(); offset < offsets.end(); offset++) remove(target, offset);
     }
 
-    /// Removes a record that [is cancelled][TargetPartition#isCancelled]. A sweep does not see the record any more,
-    /// so the log has to say that it is discarded.
+    /// Removes a record that [is cancelled][TargetPartition#isCancelled]. A sweep does not see the record any
+    /// more, so the log has to say that it is discarded.
     void removeCancelled(TargetPartition target, LogRecord record) {
         sweep.discardIfCancelled(target, record);
         remove(target, record.offset());

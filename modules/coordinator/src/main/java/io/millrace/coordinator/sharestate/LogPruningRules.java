@@ -42,8 +42,8 @@ final class LogPruningRules {
         return new SetTimer<>(TIMER_KEY, config.checkEveryMs(), new CheckLog());
     }
 
-    /// Frees the budget at once, whatever the age of the states. A coordinator that has missed the deletion finds the
-    /// states in a later check.
+    /// Frees the budget at once, whatever the age of the states. A coordinator that has missed the deletion finds
+    /// the states in a later check.
     static Decision<ShareCommand, ShareRecord, ShareResponse> deleteStates(
             Map<SharePartition, StoredState> states, TopicDeleted deleted) {
         var deletions = states.keySet().stream()

@@ -90,8 +90,8 @@ final class ShareFetchResponseBuilder {
         }
     }
 
-    /// Kafka's consumers fail at the error of a full budget, and would stop working on their other partitions. After
-    /// `UNKNOWN_SERVER_ERROR` they try again.
+    /// Kafka's consumers fail at the error of a full budget, and would stop working on their other partitions.
+    /// After `UNKNOWN_SERVER_ERROR` they try again.
     private Errors forClient(Errors code) {
         return code == Errors.POLICY_VIOLATION && !isLease ? Errors.UNKNOWN_SERVER_ERROR : code;
     }
