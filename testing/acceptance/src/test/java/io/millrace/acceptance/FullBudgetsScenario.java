@@ -76,8 +76,14 @@ class FullBudgetsScenario {
     }
 
     private ChildProcess start() throws IOException {
-        var settings = "listeners=PLAINTEXT://%s\nhttp.listen=127.0.0.1:%d\nlog.dirs=%s\nlog.durability=page-cache"
-                .formatted(bootstrap, Ports.free(), directory.resolve("data"));
+        var settings = """
+                listeners=PLAINTEXT://%s
+                http.listen=127.0.0.1:%d
+                log.dirs=%s
+                log.durability=page-cache
+                group.consumer.session.timeout.ms=600000
+                group.consumer.max.session.timeout.ms=600000
+                """.formatted(bootstrap, Ports.free(), directory.resolve("data"));
         return Millrace.start(directory, settings, "-Xmx256m");
     }
 
@@ -133,8 +139,8 @@ class FullBudgetsScenario {
                 get(admin.listTopics().names()),
                 get(admin.listTransactions().all()).size(),
                 get(admin.listConsumerGroupOffsets("group-0").partitionsToOffsetAndMetadata()),
-                get(admin.listShareGroupOffsets(Map.of("queue-0", new ListShareGroupOffsetsSpec()))
-                                .partitionsToOffsetInfo("queue-0"))
+                get(admin.listShareGroupOffsets(Map.of(StateFlood.TEXT + 0, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo(StateFlood.TEXT + 0))
                         .keySet());
     }
 }

@@ -105,7 +105,7 @@ record StateFlood(RawConnection rpc, Uuid topicId) {
                 .setMemberId("member-" + i)
                 .setRackId(TEXT)
                 .setRebalanceTimeoutMs(60_000)
-                .setSubscribedTopicNames(List.of(TOPIC))
+                .setSubscribedTopicNames(List.of("missing"))
                 .setTopicPartitions(List.of());
         return untilRefused(
                 Errors.POLICY_VIOLATION,
@@ -128,10 +128,10 @@ record StateFlood(RawConnection rpc, Uuid topicId) {
                         response -> Errors.forCode(response.errorCode())));
     }
 
-    /// Groups named `queue-0` and so on.
+    /// Groups named [#TEXT] and a number.
     int shareGroups() throws IOException {
         IntFunction<ApiMessage> request = i -> {
-            var alter = new AlterShareGroupOffsetsRequestData().setGroupId("queue-" + i);
+            var alter = new AlterShareGroupOffsetsRequestData().setGroupId(TEXT + i);
             alter.topics()
                     .add(new AlterShareGroupOffsetsRequestTopic()
                             .setTopicName(TOPIC)

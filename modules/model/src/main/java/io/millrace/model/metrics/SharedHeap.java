@@ -1,8 +1,8 @@
 package io.millrace.model.metrics;
 
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /// The limit for the partitions of a node and the state of its clients together. Their budgets add up to more than
 /// the heap, because few nodes need all of them. Any thread may use it.
@@ -22,8 +22,8 @@ public final class SharedHeap {
 
     private final long heapBytes;
 
-    /// One for each kind of state, added while the node starts.
-    private final List<LongSupplier> users = new CopyOnWriteArrayList<>();
+    /// One for each kind of state. Replaced while the node starts, and read by every thread that admits state.
+    private volatile List<LongSupplier> users = List.of();
 
     /// @param heapBytes 0 for no limit
     public SharedHeap(long heapBytes) {
@@ -31,8 +31,9 @@ public final class SharedHeap {
     }
 
     /// Counts a kind of state from now on. Any thread calls `usedBytes`.
-    public void track(LongSupplier usedBytes) {
-        if (heapBytes > 0) users.add(usedBytes);
+    public synchronized void track(LongSupplier usedBytes) {
+        if (heapBytes > 0)
+            users = Stream.concat(users.stream(), Stream.of(usedBytes)).toList();
     }
 
     /// Whether a kind of state that takes `usedBytes` may grow by `addedBytes`.
