@@ -69,7 +69,7 @@ public final class AutoTopicCreator {
 
     public AutoTopicCreator(Quorum quorum, Shards shards, EffectiveConfig configs, Supplier<Uuid> newIds) {
         this(
-                (caller, command, _) -> PartitionHeapCheck.submitIfFits(quorum, caller, command),
+                (caller, command, _) -> quorum.submit(command, caller.loop()),
                 new MetadataBarrier(quorum, shards),
                 configs,
                 newIds);
@@ -77,7 +77,8 @@ public final class AutoTopicCreator {
 
     public AutoTopicCreator(
             Creation creation, MetadataBarrier barrier, EffectiveConfig configs, Supplier<Uuid> newIds) {
-        this.creation = creation;
+        this.creation = (caller, command, isAutomatic) -> PartitionHeapCheck.submitIfFits(
+                caller, command, fitting -> creation.submit(caller, fitting, isAutomatic));
         this.barrier = barrier;
         this.configs = configs;
         this.newIds = newIds;

@@ -13,10 +13,10 @@ import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.model.PartitionMemory;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.SharedHeap;
-import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -64,7 +64,8 @@ public final class PartitionHeapCheck {
     }
 
     /// Submits the topics that fit, and adds the refusals of the other topics to the controller's response.
-    static Promise<ControllerResponse> submitIfFits(Quorum quorum, Shard caller, CreateTopics command) {
+    static Promise<ControllerResponse> submitIfFits(
+            Shard caller, CreateTopics command, Function<CreateTopics, Promise<ControllerResponse>> submit) {
         var check = new PartitionHeapCheck(caller);
         var admitted = new ArrayList<NewTopic>();
         var refused = new ArrayList<CreatedTopic>();
@@ -72,10 +73,10 @@ public final class PartitionHeapCheck {
             if (check.tryAdmit(topic, command.defaults())) admitted.add(topic);
             else refused.add(new CreatedTopic(topic.name(), Errors.POLICY_VIOLATION, REFUSAL, null, Map.of()));
         }
-        if (refused.isEmpty()) return quorum.submit(command, caller.loop());
+        if (refused.isEmpty()) return submit.apply(command);
         if (admitted.isEmpty()) return Promise.completed(new TopicsCreated(refused));
         var rest = new CreateTopics(admitted, command.defaults(), command.seed(), command.validateOnly());
-        return quorum.submit(rest, caller.loop())
+        return submit.apply(rest)
                 .map(response -> response instanceof TopicsCreated(var created)
                         ? new TopicsCreated(Stream.concat(created.stream(), refused.stream())
                                 .toList())
