@@ -1,6 +1,7 @@
 package io.millrace.client.group;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.TopicReader;
 import java.io.IOException;
@@ -50,7 +51,8 @@ public final class UnreadMessages {
             try {
                 for (var message : reader.read(kafka, 1))
                     ages.put(partition, Math.max(0, (System.currentTimeMillis() - message.timestamp()) / 1000));
-            } catch (ClientException _) {
+            } catch (ClientException e) {
+                if (e.failure() instanceof Failure.MessageTooLarge) continue;
                 // the client may describe the group, but not read the topic
                 fetches.put(partition.topic(), MAX_PARTITIONS);
             }

@@ -1,6 +1,5 @@
 package io.millrace.client.read;
 
-import io.millrace.client.ClientException;
 import io.millrace.client.Failure.MessageTooLarge;
 import io.millrace.wire.RecordCursor;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -22,8 +21,10 @@ public final class BatchMessages implements AutoCloseable {
         /// No page can have this message. The next call goes on after it.
         record TooLarge(MessageTooLarge message) implements Next {}
 
-        /// The message at this offset has to wait for the next page. The next call tries it again.
-        record PageFull(long offset) implements Next {}
+        /// The message at this offset has to wait for the next page. Nothing of it is kept in memory meanwhile.
+        ///
+        /// @param neededBytes what the next page needs for it, as far as that is known
+        record PageFull(long offset, long neededBytes) implements Next {}
 
         record End() implements Next {}
     }
@@ -39,6 +40,7 @@ public final class BatchMessages implements AutoCloseable {
     private boolean isAtRecord;
 
     private boolean isSkipped;
+    private long bufferBytes;
 
     public BatchMessages(String topic, int partition, RecordBatch batch) {
         this.topic = topic;
@@ -48,18 +50,16 @@ public final class BatchMessages implements AutoCloseable {
 
     /// The next message from `position` on. Earlier records take no memory.
     ///
-    /// @param isPageEmpty whether it would be the first message of its page; then it waits for memory
-    /// @throws ClientException if other requests keep the memory for too long
-    public Next next(long position, ReadBudget budget, boolean isPageEmpty)
-            throws ClientException, InterruptedException {
+    /// @param isPageEmpty whether it would be the first message of its page, which may be of any size
+    public Next next(long position, ReadBudget budget, boolean isPageEmpty) {
         if (isSkipped || position > batch.lastOffset()) return END;
         var records = cursor;
         if (records == null) {
             long first = Math.max(position, batch.baseOffset());
-            long bufferBytes = RecordCursor.bufferBytes(batch);
+            bufferBytes = RecordCursor.bufferBytes(batch);
             isSkipped = !budget.allows(bufferBytes);
             if (isSkipped) return tooLarge(first, batch.nextOffset(), bufferBytes);
-            if (!reserve(budget, budget.usedBytes(), bufferBytes, isPageEmpty)) return new Next.PageFull(first);
+            if (!tryUse(budget, budget.usedBytes() + bufferBytes, isPageEmpty)) return pageFull(first, 0);
             records = new RecordCursor(batch);
             cursor = records;
         }
@@ -71,39 +71,46 @@ public final class BatchMessages implements AutoCloseable {
     }
 
     /// The size of a record tells the least that it costs, and only its bytes tell the rest.
-    private Next read(RecordCursor records, ReadBudget budget, boolean isPageEmpty)
-            throws ClientException, InterruptedException {
+    private Next read(RecordCursor records, ReadBudget budget, boolean isPageEmpty) {
         long offset = records.offset();
         long before = budget.usedBytes();
         long bytes = MessageCost.atLeast(records.sizeBytes());
-        if (budget.allows(bytes)) {
-            if (!reserve(budget, before, bytes, isPageEmpty)) return new Next.PageFull(offset);
+        if (budget.allows(bufferBytes + bytes)) {
+            if (!tryUse(budget, before + bytes, isPageEmpty)) return pageFull(offset, bytes);
             bytes = records.applyToContent(MessageCost::ofRecord);
         }
-        if (!budget.allows(bytes)) {
-            isAtRecord = false;
-            var _ = budget.tryResize(before);
+        isAtRecord = false;
+        if (!budget.allows(bufferBytes + bytes)) {
+            var _ = budget.tryUse(before);
             return tooLarge(offset, offset + 1, records.sizeBytes());
         }
-        if (!reserve(budget, before, bytes, isPageEmpty)) return new Next.PageFull(offset);
-        isAtRecord = false;
+        if (!tryUse(budget, before + bytes, isPageEmpty)) return pageFull(offset, bytes);
         return new Next.Message(StoredMessage.of(partition, records.record()));
     }
 
-    private static boolean reserve(ReadBudget budget, long before, long bytes, boolean isPageEmpty)
-            throws ClientException, InterruptedException {
-        if (!isPageEmpty) return bytes == 0 || (before + bytes <= MAX_PAGE_BYTES && budget.tryResize(before + bytes));
-        budget.awaitResize(before + bytes);
-        return true;
+    private static boolean tryUse(ReadBudget budget, long bytes, boolean isPageEmpty) {
+        return (isPageEmpty || bytes <= MAX_PAGE_BYTES) && budget.tryUse(bytes);
+    }
+
+    private Next pageFull(long offset, long bytes) {
+        close();
+        return new Next.PageFull(offset, bufferBytes + bytes);
+    }
+
+    /// The heap that the decompressor keeps from page to page.
+    public long bufferBytes() {
+        return cursor == null ? 0 : bufferBytes;
     }
 
     private Next tooLarge(long offset, long nextOffset, long sizeBytes) {
         return new Next.TooLarge(new MessageTooLarge(topic, partition, offset, nextOffset, sizeBytes));
     }
 
-    /// Frees the decompressor.
+    /// Frees the decompressor. A further call of [#next] decompresses the batch from its start.
     @Override
     public void close() {
         if (cursor != null) cursor.close();
+        cursor = null;
+        isAtRecord = false;
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.client.read;
 
-import io.millrace.client.ClientException;
 import io.millrace.client.Failure.MessageTooLarge;
 import io.millrace.client.read.BatchMessages.Next;
 import io.millrace.wire.CommittedBatches;
@@ -16,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// @param messages   in the order of their offsets
 /// @param nextOffset the first offset after all that was looked at
 /// @param tooLarge   the message at `nextOffset`, if no page can have it
-/// @param isPageFull whether further messages have to wait for the next page
+/// @param full       why further messages have to wait for the next page; null if there are none
 public record CommittedRecords(
         List<StoredMessage> messages,
         long nextOffset,
         @Nullable MessageTooLarge tooLarge,
-        boolean isPageFull) {
+        Next.@Nullable PageFull full) {
 
     /// Where the messages go.
     ///
@@ -31,9 +30,7 @@ public record CommittedRecords(
 
     /// @param position the first offset that is wanted; a batch may begin before it
     /// @throws org.apache.kafka.common.errors.CorruptRecordException when the checksum of a batch is wrong
-    /// @throws ClientException if other requests keep the memory for too long
-    public static CommittedRecords of(String topic, PartitionData data, long position, Page page)
-            throws ClientException, InterruptedException {
+    public static CommittedRecords of(String topic, PartitionData data, long position, Page page) {
         var messages = new ArrayList<StoredMessage>();
         long nextOffset = position;
         var committed = new CommittedBatches(data);
@@ -48,26 +45,26 @@ public record CommittedRecords(
             }
             nextOffset = Math.max(nextOffset, batch.nextOffset());
         }
-        return new CommittedRecords(messages, nextOffset, null, false);
+        return new CommittedRecords(messages, nextOffset, null, null);
     }
 
     /// Null if the page has got the rest of the batch.
     private static @Nullable CommittedRecords add(
-            BatchMessages batch, long position, Page page, List<StoredMessage> messages)
-            throws ClientException, InterruptedException {
+            BatchMessages batch, long position, Page page, List<StoredMessage> messages) {
         while (true) {
             switch (batch.next(position, page.budget(), page.isEmpty() && messages.isEmpty())) {
                 case Next.Message(var message) -> {
                     if (messages.size() == page.max())
-                        return new CommittedRecords(messages, message.offset(), null, true);
+                        return new CommittedRecords(
+                                messages, message.offset(), null, new Next.PageFull(message.offset(), 0));
                     messages.add(message);
                 }
                 case Next.TooLarge(var message) -> {
                     if (!page.budget().skips(message))
-                        return new CommittedRecords(messages, message.offset(), message, false);
+                        return new CommittedRecords(messages, message.offset(), message, null);
                 }
-                case Next.PageFull(long offset) -> {
-                    return new CommittedRecords(messages, offset, null, true);
+                case Next.PageFull full -> {
+                    return new CommittedRecords(messages, full.offset(), null, full);
                 }
                 case Next.End _ -> {
                     return null;
@@ -76,12 +73,8 @@ public record CommittedRecords(
         }
     }
 
-    /// The first page of messages, without a limit for a single message. Never waits.
+    /// The first page of messages, without a limit for a single message.
     public static CommittedRecords of(PartitionData data, long position, int max) {
-        try {
-            return of("", data, position, new Page(ReadBudget.unlimited(), max, true));
-        } catch (ClientException | InterruptedException e) {
-            throw new AssertionError("a budget without a limit has waited", e);
-        }
+        return of("", data, position, new Page(ReadBudget.unlimited(), max, true));
     }
 }

@@ -76,32 +76,34 @@ public final class ReadBudget {
         return usedBytes;
     }
 
-    /// Makes the reservation for the page `bytes` in all, unless other requests have that memory.
-    boolean tryResize(long bytes) throws InterruptedException {
-        return resize(bytes, Duration.ZERO);
-    }
-
-    /// The same, but waits for the memory. A request that waits has none, so requests cannot block each other.
-    ///
-    /// @param bytes more than the pool has count as all of it
-    /// @throws ClientException if other requests keep the memory
-    public void awaitResize(long bytes) throws ClientException, InterruptedException {
-        if (tryResize(bytes)) return;
-        release();
-        if (!resize(bytes, TIMEOUT)) throw new ClientException(new Failure.NoMemory());
-    }
-
-    private boolean resize(long bytes, Duration timeout) throws InterruptedException {
-        if (pool != null) {
-            int kib = (int) Math.ceilDiv(Math.clamp(bytes - UNRESERVED_BYTES, 0, pool.maxBytes), 1024);
-            if (kib > reservedKib
-                    && !pool.freeKib.tryAcquire(kib - reservedKib, timeout.toNanos(), TimeUnit.NANOSECONDS))
-                return false;
-            if (kib < reservedKib) pool.freeKib.release(reservedKib - kib);
-            reservedKib = kib;
+    /// Lets the page take `bytes` in all, unless other requests have that memory or wait for it. Never waits.
+    boolean tryUse(long bytes) {
+        int missingKib = kibFor(bytes) - reservedKib;
+        if (pool != null && missingKib > 0) {
+            if (pool.freeKib.hasQueuedThreads() || !pool.freeKib.tryAcquire(missingKib)) return false;
+            reservedKib += missingKib;
         }
         usedBytes = bytes;
         return true;
+    }
+
+    /// Gives up the page, and waits until the next page can take `bytes`. The caller must keep no large objects
+    /// meanwhile. A request that waits has no reservation, so requests cannot block each other.
+    ///
+    /// @param bytes more than the pool has count as all of it
+    /// @throws ClientException if other requests keep the memory
+    public void await(long bytes) throws ClientException, InterruptedException {
+        int kib = kibFor(bytes);
+        usedBytes = 0;
+        if (pool == null || kib <= reservedKib) return;
+        release();
+        if (!pool.freeKib.tryAcquire(kib, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS))
+            throw new ClientException(new Failure.NoMemory());
+        reservedKib = kib;
+    }
+
+    private int kibFor(long bytes) {
+        return pool == null ? 0 : (int) Math.ceilDiv(Math.clamp(bytes - UNRESERVED_BYTES, 0, pool.maxBytes), 1024);
     }
 
     /// Lets the readers of this request go on after messages that are too large, instead of refusing the request.
@@ -124,8 +126,14 @@ public final class ReadBudget {
 
     /// Frees the memory of the page. The next page may follow.
     public void release() {
-        if (pool != null && reservedKib > 0) pool.freeKib.release(reservedKib);
-        reservedKib = 0;
-        usedBytes = 0;
+        releaseAllBut(0);
+    }
+
+    /// The same, except for memory that stays in use.
+    public void releaseAllBut(long keptBytes) {
+        int keptKib = Math.min(reservedKib, kibFor(keptBytes));
+        if (pool != null && reservedKib > keptKib) pool.freeKib.release(reservedKib - keptKib);
+        reservedKib = keptKib;
+        usedBytes = keptBytes;
     }
 }

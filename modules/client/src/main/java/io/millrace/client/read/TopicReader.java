@@ -42,6 +42,9 @@ public final class TopicReader {
     /// Messages are assumed to have about this size, so that few bytes are read in vain.
     private static final long TYPICAL_MESSAGE_BYTES = 2 << 10;
 
+    /// A large message may take three waits for memory: for its decompressor, for its bytes, and for its text.
+    private static final int MAX_ATTEMPTS = 5;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// The fetches of all readers at the same time: their responses take at most an eighth of the heap. Otherwise
@@ -66,6 +69,9 @@ public final class TopicReader {
     private @Nullable MessageTooLarge tooLarge;
 
     private boolean isPageFull;
+
+    /// The memory that the message needs at which the page was full.
+    private long neededBytes;
 
     /// The partition that the next read begins with, so that none has to wait for the others forever.
     private int firstPartition;
@@ -111,6 +117,17 @@ public final class TopicReader {
     public List<StoredMessage> read(RequestSender kafka, int max, ReadBudget budget)
             throws IOException, InterruptedException {
         budget.release(); // the caller is done with the previous page
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            var messages = readPage(kafka, max, budget);
+            if (!messages.isEmpty() || !isPageFull) return messages;
+            // without the permit of a fetch, and without its response
+            budget.await(neededBytes);
+        }
+        throw new ClientException(new Failure.NoMemory());
+    }
+
+    private List<StoredMessage> readPage(RequestSender kafka, int max, ReadBudget budget)
+            throws IOException, InterruptedException {
         FETCHES.acquire();
         var before = positions();
         try {
@@ -130,7 +147,7 @@ public final class TopicReader {
         boolean isBehind = false;
         tooLarge = null;
         isPageFull = false;
-        while (messages.isEmpty() && hasAdvanced) {
+        while (messages.isEmpty() && hasAdvanced && !isPageFull) {
             missing = Errors.NONE;
             hasAdvanced = false;
             isBehind = false;
@@ -149,7 +166,7 @@ public final class TopicReader {
                 }
             }
         }
-        if (messages.isEmpty() && tooLarge != null) throw new ClientException(tooLarge);
+        if (messages.isEmpty() && !isPageFull && tooLarge != null) throw new ClientException(tooLarge);
         // no records although there are some: the leader is still loading them from its object store
         if (messages.isEmpty() && isBehind && missing == Errors.NONE) missing = Errors.REQUEST_TIMED_OUT;
         return messages;
@@ -209,7 +226,9 @@ public final class TopicReader {
         messages.addAll(found.messages());
         positions.put(partition, found.nextOffset());
         if (tooLarge == null) tooLarge = found.tooLarge();
-        isPageFull = found.isPageFull() || found.messages().size() == page.max();
+        var full = found.full();
+        if (full != null) neededBytes = full.neededBytes();
+        isPageFull = full != null || found.messages().size() == page.max();
         // a large message that did not fit is the first of the next page
         if (isPageFull) firstPartition = found.messages().isEmpty() ? partition : partition + 1;
         return found.nextOffset() != position;

@@ -108,8 +108,12 @@ final class AcquiredBatches implements AutoCloseable {
     private Next nextInBatches() throws ClientException, InterruptedException {
         while (true) {
             try {
-                // pages are small, so every message may wait for memory
+                // pages are small, so every message counts as the first of its page
                 var next = messages == null ? new Next.End() : messages.next(nextOffset, ReadBudget.current(), true);
+                if (next instanceof Next.PageFull full) {
+                    ReadBudget.current().await(full.neededBytes());
+                    continue;
+                }
                 if (!(next instanceof Next.End)) return next;
                 close();
                 if (!batches.hasNext()) return next;
@@ -139,6 +143,11 @@ final class AcquiredBatches implements AutoCloseable {
                 nextOffset,
                 e);
         isDamaged = true;
+    }
+
+    /// See [BatchMessages#bufferBytes].
+    long bufferBytes() {
+        return messages == null ? 0 : messages.bufferBytes();
     }
 
     /// The acquired offsets without a record, as far as they are read.

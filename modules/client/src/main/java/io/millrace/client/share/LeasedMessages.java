@@ -1,6 +1,7 @@
 package io.millrace.client.share;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.read.ReadBudget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -66,6 +67,12 @@ public final class LeasedMessages implements AutoCloseable {
         }
         resize(batchBytes + COPIES_OF_PAGE * pageBytes);
         return page;
+    }
+
+    /// The caller is done with the last page, so its memory is free for other requests.
+    public void releasePage() {
+        long keptBytes = current < partitions.size() ? partitions.get(current).bufferBytes() : 0;
+        ReadBudget.current().releaseAllBut(keptBytes);
     }
 
     /// Of all locked offsets, whether their pages are read or not.

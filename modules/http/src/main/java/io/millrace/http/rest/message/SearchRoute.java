@@ -84,7 +84,7 @@ public final class SearchRoute implements Route {
         budget.skipTooLarge();
         var result =
                 timeout.isZero() ? search(request, topic, filter, max) : await(request, topic, filter, max, timeout);
-        budget.awaitResize(result.messages().stream().mapToLong(MessageCost::of).sum());
+        budget.await(result.messages().stream().mapToLong(MessageCost::of).sum());
         var decoded = MessageDecoding.of(request, decoder).decode(topic.name(), result.messages());
         return RestResponse.json(200, out -> {
             out.startObject().startArray("messages");

@@ -1,6 +1,5 @@
 package io.millrace.http.rest.share;
 
-import io.millrace.client.read.ReadBudget;
 import io.millrace.client.share.LeasedMessages;
 import io.millrace.http.rest.message.MessageDecoding;
 import io.millrace.http.rest.message.MessageWriter;
@@ -61,7 +60,7 @@ final class ReceivedMessages implements StreamedBody {
 
     private void writePage(OutputStream out) throws IOException {
         out.write(json.takeBytes());
-        ReadBudget.current().release();
+        messages.releasePage();
     }
 
     private void addPage() throws IOException, InterruptedException {
