@@ -48,6 +48,12 @@ public final class PartitionHeapCheck {
                 + counts.all() * PartitionMemory.METADATA_BYTES;
     }
 
+    /// What the [SharedHeap] counts for them. Moves and repairs can put more than their budget on a node, and that must
+    /// not take all room from its clients.
+    public static long sharedBytes(ClusterImage image, int node, SharedHeap heap) {
+        return Math.min(reservedBytes(image, node), heap.heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100);
+    }
+
     /// Whether so many new partitions fit. Partitions that exceed their own budget are left to the controller,
     /// whose refusal says more.
     public boolean tryAdmit(int partitions, int replicationFactor) {

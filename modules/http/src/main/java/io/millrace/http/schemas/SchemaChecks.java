@@ -6,10 +6,13 @@ import io.millrace.model.record.RecordSchemas;
 import io.millrace.registry.SchemaQuery;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.FramedPayload;
+import io.millrace.registry.schema.ParsedSchema;
 import io.millrace.registry.schema.RecordPart;
 import io.millrace.registry.schema.SchemaId;
-import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +40,31 @@ public final class SchemaChecks implements RecordSchemas {
     private record Question(
             String topic, RecordPart part, @Nullable SchemaId id) {}
 
-    /// @param lookup  its schemas may have left the cache of the registry, so they give way when the heap is short
-    /// @param untilNs when it is looked up again
-    private record Answer(SoftReference<Lookup> lookup, long untilNs) {}
+    /// @param withoutSchemas the lookup, but for its schemas
+    /// @param schemas        they stay in the heap only while the cache of the registry has them
+    /// @param untilNs        when it is looked up again
+    private record Answer(Lookup withoutSchemas, List<WeakReference<ParsedSchema>> schemas, long untilNs) {
+
+        static Answer of(Lookup lookup, long untilNs) {
+            if (!(lookup instanceof Lookup.Found(var schemas, boolean isFirstDefault)))
+                return new Answer(lookup, List.of(), untilNs);
+            var references = schemas.stream().map(WeakReference::new).toList();
+            return new Answer(new Lookup.Found(List.of(), isFirstDefault), references, untilNs);
+        }
+
+        /// Null if a schema has left the heap.
+        @Nullable
+        Lookup lookup() {
+            if (!(withoutSchemas instanceof Lookup.Found found) || schemas.isEmpty()) return withoutSchemas;
+            var parsed = new ArrayList<ParsedSchema>(schemas.size());
+            for (var reference : schemas) {
+                var schema = reference.get();
+                if (schema == null) return null;
+                parsed.add(schema);
+            }
+            return new Lookup.Found(parsed, found.isFirstDefault());
+        }
+    }
 
     private final SchemaStore store;
     private final long foundNs;
@@ -102,7 +127,7 @@ public final class SchemaChecks implements RecordSchemas {
     private Lookup find(String topic, RecordPart part, @Nullable SchemaId id) {
         var question = new Question(topic, part, id);
         var answer = known.get(question);
-        var earlier = answer == null ? null : answer.lookup.get();
+        var earlier = answer == null ? null : answer.lookup();
         if (answer != null && earlier != null && System.nanoTime() - answer.untilNs < 0) return earlier;
         var lookup = id == null
                 ? store.findSubject(part.subject(topic))
@@ -119,6 +144,6 @@ public final class SchemaChecks implements RecordSchemas {
 
     private void remember(Question question, Lookup lookup, long durationNs) {
         if (known.size() >= MAX_KNOWN) known.clear();
-        known.put(question, new Answer(new SoftReference<>(lookup), System.nanoTime() + durationNs));
+        known.put(question, Answer.of(lookup, System.nanoTime() + durationNs));
     }
 }

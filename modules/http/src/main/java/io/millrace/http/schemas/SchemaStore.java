@@ -9,6 +9,7 @@ import io.millrace.client.config.Owners;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.registry.SchemaAnswer;
@@ -119,6 +120,12 @@ public final class SchemaStore {
     /// Held by the request that writes; the state can be read meanwhile.
     private final ReentrantLock writeLock = new ReentrantLock();
 
+    /// Set while the node starts, and read by requests.
+    private volatile SharedHeap heap = SharedHeap.UNLIMITED;
+
+    /// What schemas and settings take. Written by requests, and read by every thread that admits state.
+    private volatile long storedBytes;
+
     /// Null before the first request. It and the following are guarded by `this`.
     private @Nullable SchemaTopic topic;
 
@@ -150,6 +157,12 @@ public final class SchemaStore {
         this.maxBytes = maxBytes;
         this.appends = appends;
         this.version = version;
+    }
+
+    /// Counts the stored schemas in the limit for all state of the node, and refuses new schemas at that limit.
+    public void countIn(SharedHeap shared) {
+        heap = shared;
+        shared.track(() -> storedBytes);
     }
 
     /// Answers a request to the REST API. If it changes something, the change is committed, and later requests to
@@ -272,7 +285,7 @@ public final class SchemaStore {
                 reply = RegistryReply.refusal(
                         RegistryError.UNAVAILABLE,
                         "Try again later. The topic _schemas cannot be read now: " + current.problem());
-            else if (isFull(current, request, reply)) reply = full();
+            else if (isFull(current, request, reply)) reply = full(current);
             if (isCertain || isLate) return new Decided(reply, current.topic(), current.position());
             Thread.sleep(RETRY);
         }
@@ -295,18 +308,25 @@ public final class SchemaStore {
     }
 
     private Snapshot snapshotOf(SchemaTopic read) {
-        schemas.fitBeside(read.registry().sizeBytes(), MAX_BYTES);
+        storedBytes = read.registry().sizeBytes();
+        schemas.fitBeside(storedBytes, MAX_BYTES);
         return new Snapshot(read.registry().copy(schemas), read.id(), read.position(), readProblem);
     }
 
     /// Whether a request would add a schema or setting, and the limit for all of them is reached.
     private boolean isFull(Snapshot current, RegistryRequest request, RegistryReply reply) {
-        return current.registry().sizeBytes() > maxBytes
+        long bytes = current.registry().sizeBytes();
+        return (bytes > maxBytes || !heap.admits(bytes, 0))
                 && !request.method().equals("DELETE")
                 && !reply.records().isEmpty();
     }
 
-    private RegistryReply full() {
+    private RegistryReply full(Snapshot current) {
+        if (current.registry().sizeBytes() <= maxBytes)
+            return RegistryReply.refusal(
+                    RegistryError.STORE_FAILED,
+                    "Partitions and the state of clients leave no heap for further schemas."
+                            + " Delete unused groups, topics or schemas, or give all nodes a larger heap.");
         return RegistryReply.refusal(
                 RegistryError.STORE_FAILED,
                 "The schemas and settings take more than %d MB of memory. Delete some permanently."

@@ -32,6 +32,12 @@ final class SharedSchemas implements SchemaWork {
 
     private final ReentrantLock largeSchema = new ReentrantLock();
 
+    /// The large schemas that are still in the heap, so that requests share a schema that is too large for `recent`.
+    /// Guarded by `largeSchema`.
+    private final Map<ParsedSchema, Source> largeSchemas = new WeakHashMap<>();
+
+    private record Source(SchemaType type, SchemaSource source) {}
+
     /// The obstacles by reader and writer, as long as both are in use. Guarded by itself.
     private final Map<ParsedSchema, Map<ParsedSchema, List<String>>> comparisons = new WeakHashMap<>();
 
@@ -47,8 +53,12 @@ final class SharedSchemas implements SchemaWork {
                             .formatted(bytes >> 20));
         largeSchema.lock();
         try {
-            var parsedMeanwhile = find(type, source);
-            return parsedMeanwhile == null ? parseNow(type, source) : new Parsed(parsedMeanwhile);
+            var wanted = new Source(type, source);
+            for (var large : largeSchemas.entrySet())
+                if (large.getValue().equals(wanted)) return new Parsed(large.getKey());
+            var result = parseNow(type, source);
+            if (result instanceof Parsed(var schema)) largeSchemas.put(schema, wanted);
+            return result;
         } finally {
             largeSchema.unlock();
         }

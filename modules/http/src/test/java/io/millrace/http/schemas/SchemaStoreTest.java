@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.http.schemas.SchemasInMemory.Fault;
 import io.millrace.metadata.image.Fork;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryReply;
@@ -19,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SchemaStoreTest {
@@ -216,6 +218,23 @@ class SchemaStoreTest {
         assertTrue(unknown.body().contains("cannot be read now"), unknown.body());
         assertEquals(503, register(first, "b", "B").status());
         assertEquals(405, send(first, "PATCH", "/subjects", "").status());
+    }
+
+    @Test
+    void noSchemaIsAddedWhileOtherStateFillsTheHeap() throws InterruptedException {
+        var heap = new SharedHeap(100_000);
+        var otherBytes = new AtomicLong();
+        heap.track(otherBytes::get);
+        first.countIn(heap);
+        assertEquals(200, register(first, "a", "A").status());
+
+        otherBytes.set(80_000);
+        var refusal = register(first, "b", "B");
+        assertTrue(refusal.body().contains("leave no heap"), refusal.body());
+        assertEquals(200, register(first, "a", "A").status());
+
+        otherBytes.set(0);
+        assertEquals(200, register(first, "b", "B").status());
     }
 
     @Test

@@ -130,6 +130,7 @@ public final class RestApiStartup {
 
     /// @param metrics what this node has measured
     public RestApi restApi(KafkaSessions sessions, PrometheusMetrics metrics, SchemaStore schemas) {
+        schemas.countIn(metrics.sharedHeap());
         var node = nodeSession("new records", "");
         var rules = AccessSettings.rules(config.values());
         return new RestApi(

@@ -126,7 +126,8 @@ public record BrokerRuntime(
             List<Loop> loops, ShardContext context, Quorum quorum, EffectiveConfig configs, Config config) {
         var shards = PartitionTasks.createShards(loops, context);
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
-        context.metrics().sharedHeap().track(() -> PartitionHeapCheck.reservedBytes(quorum.image(), context.nodeId()));
+        var heap = context.metrics().sharedHeap();
+        heap.track(() -> PartitionHeapCheck.sharedBytes(quorum.image(), context.nodeId(), heap));
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
         shards.setExtensions(List.of(PartitionViews.factory(context, shards), delays.extensionFactory()));
