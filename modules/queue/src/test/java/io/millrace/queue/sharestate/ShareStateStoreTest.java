@@ -88,7 +88,7 @@ class ShareStateStoreTest {
         if (coordinator != null) fixture.shards.all().forEach(coordinator::close);
         coordinator = new ShareCoordinator(fixture.shardContext, fixture.shards, config);
         fixture.shards.setLocalClient(this::client);
-        fixture.shards.all().forEach(coordinator::onMetadataUpdate);
+        fixture.shards.all().forEach(shard -> coordinator.onMetadataUpdate(shard, shard.image()));
         fixture.runAll();
     }
 
