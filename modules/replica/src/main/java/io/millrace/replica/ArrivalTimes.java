@@ -38,7 +38,8 @@ final class ArrivalTimes {
             var builder = builderLike(batch);
             codecs.reader().read(batch, record -> {
                 boolean needsArrival = TimeToLive.needsArrival(record, ttlMs, nowMs);
-                builder.add(needsArrival ? TimeToLive.withArrival(record.copy(), nowMs) : record.copy());
+                var own = record.detachedFrom(batch);
+                builder.add(needsArrival ? TimeToLive.withArrival(own, nowMs) : own);
             });
             var plain = new RecordBatch(builder.build(), 0);
             // the node could not read it any more

@@ -241,7 +241,7 @@ public final class RecordRangeReader {
                     || !request.isWanted().test(offset)) return;
             var mapped = request.mapping().map(batch, record);
             if (mapped == null) return;
-            var copy = mapped.copy();
+            var copy = mapped.detachedFrom(batch);
             long size = copy.sizeBytes();
             isFull = !records.isEmpty() && sizeBytes + size > request.maxBytes();
             if (isFull) return;

@@ -1,7 +1,7 @@
 package io.millrace.wire;
 
 import io.millrace.model.record.BatchCompressor;
-import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
@@ -10,20 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xerial.snappy.SnappyError;
 
 /// Recompresses batches with kafka-clients' codecs.
 public final class KafkaBatchCompressor implements BatchCompressor {
-
-    private static final int NO_PARTITION_LEADER_EPOCH = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaBatchCompressor.class);
 
@@ -67,7 +60,7 @@ public final class KafkaBatchCompressor implements BatchCompressor {
     }
 
     /// kafka-clients wraps every failure to load a library.
-    private static boolean isLibraryMissing(Throwable thrown) {
+    static boolean isLibraryMissing(Throwable thrown) {
         for (var cause = thrown; cause != null; cause = cause.getCause())
             if (cause instanceof LinkageError || cause instanceof SnappyError) return true;
         return false;
@@ -75,29 +68,9 @@ public final class KafkaBatchCompressor implements BatchCompressor {
 
     private ByteBuffer recompressed(RecordBatch batch, int codec, int level) throws MalformedRecords {
         var compression = compression(CompressionType.forId(codec), level);
-        var buffer = ByteBuffer.allocate(Math.max(512, batch.sizeBytes()));
-        try (var builder = MemoryRecords.builder(
-                buffer,
-                RecordBatch.MAGIC,
-                compression,
-                TimestampType.CREATE_TIME,
-                0,
-                -1,
-                batch.producerId(),
-                batch.producerEpoch(),
-                batch.baseSequence(),
-                batch.isTransactional(),
-                NO_PARTITION_LEADER_EPOCH)) {
-            reader.read(
-                    batch,
-                    record -> builder.append(
-                            record.timestampMs(),
-                            toBytes(record.key()),
-                            toBytes(record.value()),
-                            toKafkaHeaders(record)));
-            var recompressed = builder.build().buffer();
-            new RecordBatch(recompressed, 0).copyRedriveFlags(batch);
-            return recompressed;
+        try (var writer = new BatchWriter(batch, compression, BatchFilter.NO_DELETE_HORIZON)) {
+            reader.read(batch, writer::add);
+            return writer.buildNew();
         }
     }
 
@@ -108,19 +81,5 @@ public final class KafkaBatchCompressor implements BatchCompressor {
             case ZSTD -> Compression.zstd().level(level).build();
             case NONE, SNAPPY -> Compression.of(codec).build();
         };
-    }
-
-    private static byte @Nullable [] toBytes(@Nullable ByteBuffer buffer) {
-        if (buffer == null) return null;
-        var bytes = new byte[buffer.remaining()];
-        buffer.duplicate().get(bytes);
-        return bytes;
-    }
-
-    /// A record's headers as kafka-clients' type.
-    static Header[] toKafkaHeaders(LogRecord record) {
-        return record.headers().stream()
-                .map(header -> new RecordHeader(header.key(), toBytes(header.value())))
-                .toArray(Header[]::new);
     }
 }

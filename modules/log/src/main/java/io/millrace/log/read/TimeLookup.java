@@ -201,7 +201,7 @@ public final class TimeLookup {
             @Nullable
             Result record;
         };
-        reader.read(batch, record -> {
+        reader.readTimestamps(batch, record -> {
             var previous = newest.record;
             if (record.offset() < startOffset) return;
             if (previous != null && record.timestampMs() <= previous.timestampMs()) return;
@@ -231,7 +231,7 @@ public final class TimeLookup {
             @Nullable
             Result result;
         };
-        reader.read(batch, record -> {
+        reader.readTimestamps(batch, record -> {
             boolean isInRange = record.offset() >= startOffset && record.offset() < endOffset;
             if (found.result == null && isInRange && record.timestampMs() >= timestampMs) {
                 found.result = new Result(record.offset(), record.timestampMs(), batch.partitionLeaderEpoch());

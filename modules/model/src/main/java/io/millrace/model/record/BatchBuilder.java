@@ -102,9 +102,8 @@ public final class BatchBuilder {
         int size = 1 + Varint.sizeOf(record.timestampMs() - baseTimestampMs) + Varint.sizeOf(offsetDelta);
         size += sizeOfBytes(record.key()) + sizeOfBytes(record.value());
         size += Varint.sizeOf(record.headers().size());
-        for (var header : record.headers()) {
-            size += sizeOfBytes(utf8(header.key())) + sizeOfBytes(header.value());
-        }
+        size += EncodedHeaders.encoded(record.headers()).remaining();
+        for (var header : EncodedHeaders.unencoded(record.headers())) size += sizeOfHeader(header);
         return size;
     }
 
@@ -116,10 +115,17 @@ public final class BatchBuilder {
         writeBytes(buffer, record.key());
         writeBytes(buffer, record.value());
         Varint.write(buffer, record.headers().size());
-        for (var header : record.headers()) {
-            writeBytes(buffer, utf8(header.key()));
-            writeBytes(buffer, header.value());
-        }
+        buffer.put(EncodedHeaders.encoded(record.headers()));
+        for (var header : EncodedHeaders.unencoded(record.headers())) writeHeader(buffer, header);
+    }
+
+    static int sizeOfHeader(LogRecord.Header header) {
+        return sizeOfBytes(utf8(header.key())) + sizeOfBytes(header.value());
+    }
+
+    static void writeHeader(ByteBuffer buffer, LogRecord.Header header) {
+        writeBytes(buffer, utf8(header.key()));
+        writeBytes(buffer, header.value());
     }
 
     private static int sizeOfBytes(@Nullable ByteBuffer bytes) {

@@ -1,6 +1,7 @@
 package io.millrace.model.record;
 
 import io.millrace.model.DurationText;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -62,8 +63,8 @@ public sealed interface DueTime {
                             ? new Invalid("a record with the header " + CANCEL + " needs a key")
                             : new Cancel();
                 }
-                case AFTER -> after = text(header);
-                case AT -> at = text(header);
+                case AFTER -> after = text(header.value());
+                case AT -> at = text(header.value());
                 default -> {}
             }
         }
@@ -90,14 +91,12 @@ public sealed interface DueTime {
 
     /// The value of [#CANCEL_SCOPE]; empty without that header.
     static String cancelScope(LogRecord record) {
-        for (var header : record.headers().reversed()) if (header.key().equals(CANCEL_SCOPE)) return text(header);
-        return "";
+        return text(record.lastHeader(CANCEL_SCOPE));
     }
 
     /// Whether a record [cancels][#CANCEL] others, if its topic has delays.
     static boolean isCancellation(LogRecord record) {
-        for (var header : record.headers()) if (header.key().equals(CANCEL)) return record.key() != null;
-        return false;
+        return record.key() != null && record.hasHeader(CANCEL);
     }
 
     private static DueTime at(long timeMs, long nowMs) {
@@ -106,8 +105,7 @@ public sealed interface DueTime {
                 : new At(timeMs);
     }
 
-    private static String text(LogRecord.Header header) {
-        var value = header.value();
+    private static String text(@Nullable ByteBuffer value) {
         return value == null
                 ? ""
                 : StandardCharsets.UTF_8.decode(value.duplicate()).toString().strip();

@@ -3,9 +3,9 @@ package io.millrace.model.record;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.millrace.model.DurationText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// For how long a record is delivered to share groups.
 ///
@@ -56,10 +56,12 @@ public final class TimeToLive {
 
     /// The same record with the header [#ARRIVED_AT], in place of any that it has.
     public static LogRecord withArrival(LogRecord record, long nowMs) {
-        var headers = new ArrayList<>(record.headers());
-        headers.removeIf(header -> header.key().equals(ARRIVED_AT));
-        headers.add(new LogRecord.Header(ARRIVED_AT, US_ASCII.encode(nowMs + "/" + record.timestampMs())));
-        return new LogRecord(record.offset(), record.timestampMs(), record.key(), record.value(), List.copyOf(headers));
+        var arrival = new LogRecord.Header(ARRIVED_AT, US_ASCII.encode(nowMs + "/" + record.timestampMs()));
+        var headers = record.hasHeader(ARRIVED_AT)
+                ? record.changedHeaders(all ->
+                        Stream.concat(all.filter(header -> !header.key().equals(ARRIVED_AT)), Stream.of(arrival)))
+                : record.headersPlus(List.of(arrival));
+        return new LogRecord(record.offset(), record.timestampMs(), record.key(), record.value(), headers);
     }
 
     private static long durationMs(LogRecord record, long ttlMs) {
@@ -80,13 +82,9 @@ public final class TimeToLive {
 
     /// The value of the last header with this name; empty if there is none, or it is too long.
     private static String text(LogRecord record, String name) {
-        for (var header : record.headers().reversed()) {
-            if (!header.key().equals(name)) continue;
-            var value = header.value();
-            return value == null || value.remaining() > MAX_VALUE_BYTES
-                    ? ""
-                    : US_ASCII.decode(value.duplicate()).toString().strip();
-        }
-        return "";
+        var value = record.lastHeader(name);
+        return value == null || value.remaining() > MAX_VALUE_BYTES
+                ? ""
+                : US_ASCII.decode(value.duplicate()).toString().strip();
     }
 }

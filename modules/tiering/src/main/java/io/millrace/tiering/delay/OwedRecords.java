@@ -177,7 +177,7 @@ public final class OwedRecords {
     private static Result<Batch> parse(RecordBatch batch) {
         var records = new ArrayList<LogRecord>();
         try {
-            READER.read(batch, record -> records.add(record.copy()));
+            READER.read(batch, record -> records.add(record.detachedFrom(batch)));
             return Result.of(new Batch(DelayLogCodec.decode(records.getFirst()), records));
         } catch (RecordReader.MalformedRecords | IllegalArgumentException e) {
             return Result.failed(

@@ -137,7 +137,7 @@ final class RemoteTimeSearch {
             boolean mayBeBetter = best.isEmpty()
                     || (wantsNewest && batch.maxTimestampMs() > best.element().maxTimestampMs());
             if (!isInRange || !mayBeBetter || batch.maxTimestampMs() < minTimestampMs) continue;
-            reader.read(batch, record -> {
+            reader.readTimestamps(batch, record -> {
                 if (!offsets.contains(record.offset()) || record.timestampMs() < minTimestampMs) return;
                 var found = new TimeLookup.Result(record.offset(), record.timestampMs(), batch.partitionLeaderEpoch());
                 var candidate = new Candidate(record.offset(), record.timestampMs(), new Content.OfRecord(found));
