@@ -26,6 +26,12 @@ final class ChunkIndex {
     /// more than twice as large as the records there that wait.
     private static final long MIN_BYTES_TO_MOVE = 64 << 20;
 
+    /// They are also copied if that part of the log has more cancellations than this, and copying costs no more than
+    /// [#MOVED_BYTES_PER_CANCELLATION]. A release without sweeps takes 100 bytes for each to replay the log.
+    private static final long MIN_CANCELLATIONS_TO_MOVE = 200_000;
+
+    private static final long MOVED_BYTES_PER_CANCELLATION = 256;
+
     /// A longer time between two entries may be an outage, or the difference between the clocks of two nodes.
     private static final long MAX_GAP_MS = 10_000;
 
@@ -76,6 +82,11 @@ final class ChunkIndex {
     private @Nullable LogChunk chunkOf(long offset) {
         var entry = chunks.floorEntry(offset);
         return entry == null || offset >= entry.getValue().end ? null : entry.getValue();
+    }
+
+    void addCancellation(long offset) {
+        var chunk = chunkOf(offset);
+        if (chunk != null) chunk.cancellations++;
     }
 
     void addWaiting(TargetPartition target, LogRecord record, boolean isInTransaction) {
@@ -253,11 +264,15 @@ final class ChunkIndex {
     private boolean isMostlyDone(long nowMs) {
         long allBytes = 0;
         long waitingBytes = 0;
+        long cancellations = 0;
         for (var chunk : chunks.values()) {
             if (!isOld(chunk, nowMs)) break;
             allBytes += chunk.sizeBytes;
+            cancellations += chunk.cancellations;
             waitingBytes += chunk.waitingBytes();
         }
+        if (cancellations > MIN_CANCELLATIONS_TO_MOVE && waitingBytes <= MOVED_BYTES_PER_CANCELLATION * cancellations)
+            return true;
         return allBytes > MIN_BYTES_TO_MOVE && allBytes > 2 * waitingBytes;
     }
 

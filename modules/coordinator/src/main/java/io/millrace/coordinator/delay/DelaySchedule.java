@@ -157,6 +157,7 @@ public final class DelaySchedule {
                     due -> key.equals(due.record().key()),
                     due -> waiting.removeCancelled(target, due.record()));
             sweep.onCancellation();
+            chunks.addCancellation(record.offset());
             return;
         }
         if (isIgnored) return;

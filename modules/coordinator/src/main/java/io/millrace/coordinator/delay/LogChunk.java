@@ -16,6 +16,7 @@ final class LogChunk {
     final long first;
     long end;
     long sizeBytes;
+    int cancellations;
 
     /// When this leader applied the last entry.
     long writtenMs;

@@ -2,6 +2,7 @@ package io.millrace.coordinator.delay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
@@ -60,6 +61,17 @@ class CancellationSweepTest extends DelayLogTest {
         assertEquals(4_000, schedule.waiting());
         HeapSize.assertAtMost(1 << 20, HeapSize.of(schedule), schedule);
         assertEquals(4_000, offsets(deliver(DUE_MS)).size());
+    }
+
+    @Test
+    void aSmallBacklogMovesSoThatAReleaseWithoutSweepsCanReplayTheLog() {
+        replay();
+        storeKeys(1_000);
+        long later = NOW + ChunkIndex.KEPT_MS;
+        write(1_000, 200_000, CancellationSweepTest::cancellation);
+        assertNull(schedule.nextToMove(later));
+        write(200_000, 202_000, CancellationSweepTest::cancellation);
+        assertNotNull(schedule.nextToMove(later));
     }
 
     @Test
