@@ -3,7 +3,6 @@ package io.millrace.coordinator.group.streams;
 import static io.millrace.coordinator.group.GroupStateMachineHost.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,29 +13,19 @@ import io.millrace.coordinator.group.TestClusterView;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.state.GroupRecord;
-import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.JoinRefused;
-import io.millrace.coordinator.group.state.GroupResponse.Listed;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsDeleted;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
 import io.millrace.coordinator.group.state.GroupResponse.PositionsFound;
 import io.millrace.coordinator.group.state.GroupResponse.QueryRoute;
-import io.millrace.coordinator.group.state.GroupResponse.Refused;
-import io.millrace.coordinator.group.state.GroupResponse.TasksAssigned;
 import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.coordinator.group.state.StreamsGroupCommand.DescribeStreams;
-import io.millrace.coordinator.group.state.StreamsGroupCommand.ProfileUpdate;
-import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
-import io.millrace.coordinator.group.state.StreamsGroupCommand.TaskReport;
 import io.millrace.coordinator.group.state.StreamsGroupMember.QueryEndpoint;
 import io.millrace.coordinator.group.state.StreamsGroupRecord;
 import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.coordinator.topology.MemberTasks;
 import io.millrace.coordinator.topology.StreamsStatus;
 import io.millrace.coordinator.topology.StreamsTask;
-import io.millrace.coordinator.topology.StreamsTopology;
-import io.millrace.coordinator.topology.StreamsTopology.InternalTopic;
-import io.millrace.coordinator.topology.StreamsTopology.Subtopology;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.retention.GroupPosition;
 import java.util.ArrayList;
@@ -45,82 +34,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class StreamsGroupRulesTest {
-
-    private static final StreamsTask FIRST = new StreamsTask("0", 0);
-    private static final StreamsTask SECOND = new StreamsTask("0", 1);
-
-    private TestClusterView cluster = TestClusterView.NOTHING.with("in", 2).with("log", 2);
-    private GroupCoordinatorConfig config = config(Map.of());
-    private GroupStateMachineHost host = new GroupStateMachineHost(config);
-
-    /// A member that adopts its tasks at once, and reports them with its next heartbeat.
-    private final class StreamThread {
-        final String id;
-        String process;
-
-        @Nullable
-        String instance;
-
-        StreamsTopology topology = topology(0, "in");
-        int epoch;
-        long connection = 1;
-        int endpointsEpoch;
-        boolean canWarmUp = true;
-        boolean wantsShutdown;
-        MemberTasks owned = MemberTasks.NONE;
-        Map<StreamsTask, Long> offsets = Map.of();
-
-        StreamThread(String id) {
-            this.id = id;
-            process = id;
-        }
-
-        /// Sends a heartbeat without acting on the response.
-        GroupResponse send(int inEpoch) {
-            var profile = new ProfileUpdate(
-                    new GroupCommand.Client("app", "/10.0.0.1"),
-                    null,
-                    10_000,
-                    inEpoch == 0 ? topology : null,
-                    process,
-                    new QueryEndpoint(process, 80),
-                    null);
-            var report = new TaskReport(
-                    connection, canWarmUp, owned, offsets, Map.of(SECOND, 50_000L), endpointsEpoch, wantsShutdown);
-            return host.call(token -> new StreamsHeartbeat(
-                    token, GROUP, new GroupCommand.MemberRef(id, instance), inEpoch, profile, report));
-        }
-
-        TasksAssigned beat() {
-            var assigned = assertInstanceOf(TasksAssigned.class, send(epoch));
-            epoch = assigned.epoch();
-            endpointsEpoch = assigned.routes().epoch();
-            owned = Objects.requireNonNullElse(assigned.tasks(), owned);
-            return assigned;
-        }
-
-        List<StreamsStatus.Code> statuses() {
-            return beat().statuses().stream().map(StreamsStatus::code).toList();
-        }
-    }
-
-    private final StreamThread a = new StreamThread("a");
-    private final StreamThread b = new StreamThread("b");
-
-    @BeforeEach
-    void failOver() {
-        host = host.successor(config);
-        host.submit(new GroupCommand.Loaded(cluster));
-    }
+class StreamsGroupRulesTest extends StreamsGroupFixture {
 
     @Test
     void aTaskMovesWhenItsWarmupHasCaughtUpAndItsOwnerHasLetGo() {
@@ -450,66 +369,6 @@ class StreamsGroupRulesTest {
                 Map.of("streams.assignor.offload.enable", "false", "streams.rack.aware.assignment.tags", "zone,host"));
         assertFalse(own.offloadsAssignor());
         assertEquals(List.of("zone", "host"), own.rackTags());
-    }
-
-    private static void settle(StreamThread... threads) {
-        for (int round = 0; round < 4; round++) for (var thread : threads) thread.beat();
-    }
-
-    private String state() {
-        return host.call(Listed.class, token -> new GroupCommand.ListAll(token, Set.of(), Set.of("Streams")))
-                .groups()
-                .getFirst()
-                .state();
-    }
-
-    private Errors commit(String member, int epoch, int partition, @Nullable ProducerIdAndEpoch producer) {
-        var offsets = List.of(new GroupCommand.OffsetToCommit("in", cluster.id("in"), partition, 5, -1, null));
-        return code(host.call(token -> new GroupCommand.CommitOffsets(
-                token,
-                GROUP,
-                epoch,
-                GroupStateMachineHost.memberRef(member),
-                offsets,
-                Errors.GROUP_ID_NOT_FOUND,
-                -1,
-                producer)));
-    }
-
-    private static Errors code(GroupResponse response) {
-        return response instanceof Refused refused ? refused.code() : Errors.NONE;
-    }
-
-    private void resize(int partitions) {
-        cluster = cluster.with("in", partitions).with("log", partitions);
-        host.submit(new GroupCommand.MetadataChanged(cluster, Set.of("in", "log")));
-    }
-
-    private void configure(String name, String value) {
-        config = config(Map.of("group.streams." + name, value));
-        failOver();
-    }
-
-    private static GroupCoordinatorConfig config(Map<String, String> settings) {
-        var usual = GroupCoordinatorConfig.defaults();
-        var atOnce = ConfigValues.of(
-                Map.of("group.streams.initial.rebalance.delay.ms", "0", "group.streams.assignment.interval.ms", "0"));
-        return new GroupCoordinatorConfig(
-                usual.sessions(),
-                usual.sizes(),
-                usual.retention(),
-                usual.consumers(),
-                usual.shareGroups(),
-                atOnce.overriddenBy(settings),
-                usual.commitTimeoutMs());
-    }
-
-    private static StreamsTopology topology(int epoch, String... sources) {
-        var changelogs = List.of(new InternalTopic("log", 0, 0, Map.of()));
-        return new StreamsTopology(
-                epoch,
-                List.of(new Subtopology(
-                        "0", List.of(sources), List.of(), changelogs, List.of(), List.of(), List.of())));
     }
 
     @Test
