@@ -32,15 +32,22 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// from it.
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
+    /// The delayed records of a batch may take this part of the heap: they are in memory without compression, and
+    /// more than once, when they are stored and when they are delivered.
+    private static final int HEAP_DIVISOR = 8;
+
     private final RecordBatch batch;
     private final long defaultDelayMs;
     private final long nowMs;
     private final BitSet kept = new BitSet();
     private final List<LogRecord> delayed = new ArrayList<>();
     private final List<RecordError> errors = new ArrayList<>();
+    private final long maxDelayedBytes;
+    private long delayedBytes;
     private int index;
 
-    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs) {
+    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long heapBytes) {
+        this.maxDelayedBytes = heapBytes / HEAP_DIVISOR;
         this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;
@@ -49,11 +56,17 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// @return the batch without its delayed records, or why it is refused
     static BatchValidator.Result select(
             BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs) {
+        return select(valid, codecs, defaultDelayMs, nowMs, Runtime.getRuntime().maxMemory());
+    }
+
+    static BatchValidator.Result select(
+            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, long heapBytes) {
         var batch = valid.batch();
-        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs);
+        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, heapBytes);
         try {
             codecs.reader().read(batch, selection);
             if (!selection.errors.isEmpty()) return selection.invalid();
+            if (selection.delayedBytes > selection.maxDelayedBytes) return selection.tooLarge();
             if (selection.delayed.isEmpty()) return valid;
             var rest = selection.kept.isEmpty()
                     ? batch.withoutRecords()
@@ -69,12 +82,33 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
         switch (DueTime.of(record, defaultDelayMs, nowMs)) {
             case DueTime.Now() -> kept.set(index);
             case DueTime.At(long timeMs) when isDue(record, timeMs) -> kept.set(index);
-            case DueTime.At(long timeMs) -> delayed.add(dueAt(record.copy(), Math.max(timeMs, nowMs)));
+            case DueTime.At(long timeMs) -> delay(record, Math.max(timeMs, nowMs));
             case DueTime.Cancel() when batch.isTransactional() -> addError("a transaction cannot cancel records");
-            case DueTime.Cancel() -> delayed.add(cancellation(record));
+            case DueTime.Cancel() -> cancel(cancellation(record));
             case DueTime.Invalid(var reason) -> addError(reason);
         }
         index++;
+    }
+
+    private void delay(LogRecord record, long timeMs) {
+        if (admit(record)) delayed.add(dueAt(record.detachedFrom(batch), timeMs));
+    }
+
+    private void cancel(LogRecord cancellation) {
+        if (admit(cancellation)) delayed.add(cancellation.copy());
+    }
+
+    /// Counts a record that is to be stored. False if the batch is too large with it.
+    private boolean admit(LogRecord record) {
+        delayedBytes += record.sizeBytes();
+        return delayedBytes <= maxDelayedBytes;
+    }
+
+    private BatchValidator.Invalid tooLarge() {
+        return new BatchValidator.Invalid(
+                Errors.MESSAGE_TOO_LARGE,
+                "the delayed records of the batch have %d bytes without compression, but the heap of the node allows %d"
+                        .formatted(delayedBytes, maxDelayedBytes));
     }
 
     /// Whether a record with this due time keeps its place in the batch.
@@ -84,7 +118,7 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// was due when it was created, as a copy is.
     private boolean isDue(LogRecord record, long timeMs) {
         // a duration begins at the arrival, whatever the clock of the producer says
-        if (record.headers().stream().noneMatch(header -> header.key().equals(DueTime.AT))) return false;
+        if (!record.hasHeader(DueTime.AT)) return false;
         // the batch of a one-time producer is built again, with new timestamps, when its request is repeated
         boolean keepsTimestamps = !OneTimeProducers.isOneTime(batch.producerId());
         if (keepsTimestamps && timeMs <= record.timestampMs() && timeMs <= nowMs + MAX_CLOCK_SKEW_MS) return true;
@@ -96,7 +130,7 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
         var headers = new ArrayList<>(List.of(new Header(DueTime.CANCEL, null)));
         var scope = DueTime.cancelScope(record);
         if (!scope.isEmpty()) headers.add(new Header(DueTime.CANCEL_SCOPE, StandardCharsets.UTF_8.encode(scope)));
-        return new LogRecord(record.offset(), nowMs, record.key(), null, headers).copy();
+        return new LogRecord(record.offset(), nowMs, record.key(), null, headers);
     }
 
     private void addError(String reason) {
@@ -107,11 +141,10 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// becomes that time too, so that a copy of the record in another topic is not delayed again. Its time to live
     /// begins then too.
     private static LogRecord dueAt(LogRecord record, long timeMs) {
-        var headers = new ArrayList<Header>(record.headers().size());
-        for (var header : record.headers())
-            if (!header.key().equals(TimeToLive.ARRIVED_AT))
-                headers.add(header.key().equals(DueTime.AFTER) ? dueHeader(timeMs) : header);
-        return new LogRecord(record.offset(), timeMs, record.key(), record.value(), List.copyOf(headers));
+        var headers =
+                record.changedHeaders(all -> all.filter(header -> !header.key().equals(TimeToLive.ARRIVED_AT))
+                        .map(header -> header.key().equals(DueTime.AFTER) ? dueHeader(timeMs) : header));
+        return new LogRecord(record.offset(), timeMs, record.key(), record.value(), headers);
     }
 
     private static Header dueHeader(long timeMs) {

@@ -87,7 +87,7 @@ final class RedrivenRecords {
             var record = batch.isControl()
                     ? AddressedRecords.unwrap(stored, source.key().group())
                     : stored;
-            if (record != null && (filter == null || matches(filter, record))) records.add(record.copy());
+            if (record != null && (filter == null || matches(filter, record))) records.add(record.detachedFrom(batch));
         });
         return records;
     }

@@ -118,11 +118,11 @@ public final class DeadLetterScans {
             report(partition, claimed);
             return;
         }
-        reader.read(shard, partition, new OffsetRange(offset, end), _ -> true, READ_BYTES)
+        reader.read(shard, partition, new OffsetRange(offset, end), _ -> true, READ_BYTES, toClaims(shard.image()))
                 .thenAccept(chunk -> {
                     switch (chunk) {
                         case Chunk.Records(var letters, long next) -> {
-                            for (var letter : letters) claimed.addAll(claimedSources(shard.image(), letter));
+                            for (var letter : letters) for (var source : letter.headers()) claimed.add(source.key());
                             Shards.execute(shard, () -> read(partition, next, end, claimed));
                         }
                         case Chunk.Failed(var code)
@@ -135,11 +135,20 @@ public final class DeadLetterScans {
                 });
     }
 
+    /// Keeps nothing of a dead letter, which may be large, but a header with the name of each source that it claims.
+    private static RecordRangeReader.Mapping toClaims(ClusterImage image) {
+        return (batch, letter) -> {
+            if (batch.isControl()) return null;
+            var sources = claimedSources(image, letter).stream().map(name -> new LogRecord.Header(name, null));
+            return new LogRecord(letter.offset(), letter.timestampMs(), null, null, sources.toList());
+        };
+    }
+
     /// The last header is that of the node; earlier ones belong to the record. If the record was a dead letter
     /// itself, the header before names its source. Only topics that exist count, which also limits the number of
     /// names.
     static List<String> claimedSources(ClusterImage image, LogRecord letter) {
-        var sources = new ArrayList<String>();
+        var sources = new LinkedHashSet<String>();
         for (var header : letter.headers().reversed()) {
             if (!header.key().equals(DeadLetterWriter.TOPIC_HEADER)) continue;
             var value = header.value();
@@ -148,7 +157,7 @@ public final class DeadLetterScans {
             sources.add(name);
             if (!isDeadLetterTopic(image, ConfigResource.topic(name))) break;
         }
-        return sources;
+        return List.copyOf(sources);
     }
 
     private static boolean isDeadLetterTopic(ClusterImage image, ConfigResource topic) {

@@ -145,6 +145,10 @@ public final class DeadLetterTopics {
         return configs.topicValues(image, topic.name()).get(TopicSettings.MAX_MESSAGE_BYTES);
     }
 
+    long maxDecompressedBytes(ClusterImage image, Topic topic) {
+        return configs.topicValues(image, topic.name()).get(TopicSettings.MAX_DECOMPRESSED_BYTES);
+    }
+
     private static Promise<Target> refused(String reason) {
         return Promise.completed(new Target.Refused(Errors.POLICY_VIOLATION, reason));
     }

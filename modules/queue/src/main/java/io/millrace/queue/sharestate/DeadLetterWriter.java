@@ -197,7 +197,7 @@ final class DeadLetterWriter implements DeadLetters {
                 result.complete(Errors.NONE);
                 return;
             }
-            reader.read(owner, source, offsets, this::isDead, READ_BYTES, toDeadLetters())
+            reader.read(owner, source, offsets, this::isDead, READ_BYTES, packing(toDeadLetters()))
                     .thenAccept(chunk -> {
                         switch (chunk) {
                             case Chunk.Records(var records, long next) -> write(records, 0, next);
@@ -233,6 +233,11 @@ final class DeadLetterWriter implements DeadLetters {
                 readFrom(next);
                 return;
             }
+            var packed = PackedLetters.batchOf(letters.get(index));
+            if (packed != null) {
+                continueAfter(append(packed), letters, index, index + 1, next);
+                return;
+            }
             var batch = new BatchBuilder();
             long freeBytes = Math.min(BATCH_BYTES, maxRecordBytes());
             int end = index;
@@ -240,9 +245,14 @@ final class DeadLetterWriter implements DeadLetters {
                 batch.add(letters.get(end));
                 freeBytes -= BatchBuilder.maxSizeOf(letters.get(end));
                 end++;
-            } while (end < letters.size() && BatchBuilder.maxSizeOf(letters.get(end)) <= freeBytes);
-            int nextIndex = end;
-            send(batch.build()).thenAccept(code -> {
+            } while (end < letters.size()
+                    && PackedLetters.batchOf(letters.get(end)) == null
+                    && BatchBuilder.maxSizeOf(letters.get(end)) <= freeBytes);
+            continueAfter(send(batch.build()), letters, index, end, next);
+        }
+
+        private void continueAfter(Promise<Errors> sent, List<LogRecord> letters, int index, int nextIndex, long next) {
+            sent.thenAccept(code -> {
                 if (code == Errors.POLICY_VIOLATION)
                     logProblem(id, source.topic(), "topic %s refuses them with %s".formatted(target.name(), code));
                 if (code != Errors.NONE) {
@@ -294,10 +304,18 @@ final class DeadLetterWriter implements DeadLetters {
             };
         }
 
+        private RecordRangeReader.Mapping packing(RecordRangeReader.Mapping mapping) {
+            long maxBatchBytes = topics.maxBatchBytes(owner.image(), target);
+            long maxDecompressedBytes = topics.maxDecompressedBytes(owner.image(), target);
+            return (batch, record) -> {
+                var letter = mapping.map(batch, record);
+                return letter == null ? null : PackedLetters.packIfLarge(letter, maxBatchBytes, maxDecompressedBytes);
+            };
+        }
+
         private LogRecord copy(LogRecord record, long nowMs) {
-            var headers = new ArrayList<>(record.headers());
-            headers.addAll(originHeaders(record.offset(), record.timestampMs(), ""));
-            return new LogRecord(record.offset(), nowMs, record.key(), record.value(), List.copyOf(headers));
+            var headers = record.headersPlus(originHeaders(record.offset(), record.timestampMs(), ""));
+            return new LogRecord(record.offset(), nowMs, record.key(), record.value(), headers);
         }
 
         /// A dead letter that has only headers: the record stays where it is.
