@@ -1,9 +1,12 @@
 package io.millrace.replica;
 
 import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.TimeToLive;
+import java.nio.ByteBuffer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Writes the time of their arrival into the records of a batch whose timestamps are too far from it, so that
@@ -35,20 +38,16 @@ final class ArrivalTimes {
                         "with delivery.ttl.ms, a batch whose timestamps are not the current time has at most %d records"
                                 .formatted(MAX_RECORDS));
 
-            var builder = builderLike(batch);
-            codecs.reader().read(batch, record -> {
-                boolean needsArrival = TimeToLive.needsArrival(record, ttlMs, nowMs);
-                var own = record.detachedFrom(batch);
-                builder.add(needsArrival ? TimeToLive.withArrival(own, nowMs) : own);
-            });
-            var plain = new RecordBatch(builder.build(), 0);
+            var stamping = new Stamping(ttlMs, nowMs);
+            var stamped = batch.isCompressed()
+                    ? recompress(batch, stamping, config, codecs)
+                    : rebuild(batch, stamping, codecs);
             // the node could not read it any more
-            if (plain.sizeBytes() > config.maxDecompressedBytes())
+            if (stamping.sizeBytes > config.maxDecompressedBytes())
                 return new BatchValidator.Invalid(
                         Errors.MESSAGE_TOO_LARGE,
                         "with the times of their arrival, the records exceed max.decompressed.message.bytes");
-            return new BatchValidator.Valid(
-                    batch.isCompressed() ? compress(plain, batch.codec(), config, codecs) : plain);
+            return new BatchValidator.Valid(new RecordBatch(stamped, 0));
         } catch (RecordReader.MalformedRecords e) {
             return new BatchValidator.Invalid(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
         }
@@ -60,12 +59,43 @@ final class ArrivalTimes {
         return batch.isTransactional() ? builder.transactional() : builder;
     }
 
-    private static RecordBatch compress(RecordBatch plain, int codec, TopicConfig config, BatchCodecs codecs)
+    private static ByteBuffer rebuild(RecordBatch batch, Stamping stamping, BatchCodecs codecs)
             throws RecordReader.MalformedRecords {
+        var builder = builderLike(batch);
+        codecs.reader().read(batch, record -> builder.add(stamping.apply(record.copy())));
+        return builder.build();
+    }
+
+    /// The records of a small batch may be too large to be kept in memory.
+    private static ByteBuffer recompress(RecordBatch batch, Stamping stamping, TopicConfig config, BatchCodecs codecs)
+            throws RecordReader.MalformedRecords {
+        int codec = batch.codec();
         int level = codec == config.codec() ? config.codecLevel() : TopicConfig.defaultLevel(codec);
-        return codecs.compressor()
-                .recompress(plain, codec, level)
-                .map(bytes -> new RecordBatch(bytes, 0))
-                .orElse(plain);
+        var compressed = codecs.compressor().recompress(batch, codec, level, stamping);
+        return compressed.isPresent() ? compressed.get() : rebuild(batch, stamping, codecs);
+    }
+
+    /// Adds the time to the records of a batch that need it, and measures the batch without compression.
+    private static final class Stamping implements UnaryOperator<LogRecord> {
+
+        private final long ttlMs;
+        private final long nowMs;
+        private long baseTimestampMs;
+        private int count;
+        private long sizeBytes = RecordBatch.HEADER_BYTES;
+
+        Stamping(long ttlMs, long nowMs) {
+            this.ttlMs = ttlMs;
+            this.nowMs = nowMs;
+        }
+
+        @Override
+        public LogRecord apply(LogRecord record) {
+            var stamped =
+                    TimeToLive.needsArrival(record, ttlMs, nowMs) ? TimeToLive.withArrival(record, nowMs) : record;
+            if (count == 0) baseTimestampMs = record.timestampMs();
+            sizeBytes += BatchBuilder.sizeOf(stamped, count++, baseTimestampMs);
+            return stamped;
+        }
     }
 }

@@ -2,12 +2,14 @@ package io.millrace.wire;
 
 import io.millrace.model.record.BatchCompressor;
 import io.millrace.model.record.BatchFilter;
+import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -31,10 +33,11 @@ public final class KafkaBatchCompressor implements BatchCompressor {
     }
 
     @Override
-    public Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level) throws MalformedRecords {
+    public Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change)
+            throws MalformedRecords {
         if (isUnavailable(codec) || isUnavailable(batch.codec())) return Optional.empty();
         try {
-            return Optional.of(recompressed(batch, codec, level));
+            return Optional.of(recompressed(batch, codec, level, change));
         } catch (MalformedRecords e) {
             if (!isLibraryMissing(e)) throw e;
             onLibraryMissing(batch.codec(), e);
@@ -66,10 +69,11 @@ public final class KafkaBatchCompressor implements BatchCompressor {
         return false;
     }
 
-    private ByteBuffer recompressed(RecordBatch batch, int codec, int level) throws MalformedRecords {
+    private ByteBuffer recompressed(RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change)
+            throws MalformedRecords {
         var compression = compression(CompressionType.forId(codec), level);
         try (var writer = new BatchWriter(batch, compression, BatchFilter.NO_DELETE_HORIZON)) {
-            reader.read(batch, writer::add);
+            reader.read(batch, record -> writer.add(change.apply(record)));
             return writer.buildNew();
         }
     }

@@ -10,6 +10,7 @@ import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.model.record.TimeToLive;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -76,6 +77,16 @@ class ManyHeadersTest {
         var record = kept.records().iterator().next();
         assertEquals(HEADERS, record.headers().length);
         assertEquals(5, record.timestamp());
+    }
+
+    @Test
+    void aTimeOfArrivalIsAddedWithoutACopy() throws Throwable {
+        var batch = withEmptyHeaders();
+        var compressor = new KafkaBatchCompressor(reader);
+        assertAllocatesAtMost(2 * RECORD_BYTES, () -> {
+            var stamped = compressor.recompress(batch, batch.codec(), 1, record -> TimeToLive.withArrival(record, 9));
+            assertTrue(stamped.orElseThrow().remaining() > batch.sizeBytes());
+        });
     }
 
     @Test

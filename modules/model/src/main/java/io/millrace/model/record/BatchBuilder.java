@@ -94,7 +94,12 @@ public final class BatchBuilder {
 
     /// The most bytes that a record takes in a batch, whatever the other records are.
     public static int maxSizeOf(LogRecord record) {
-        int bodyBytes = sizeOfBody(record, Integer.MAX_VALUE, record.timestampMs() - Long.MAX_VALUE);
+        return sizeOf(record, Integer.MAX_VALUE, record.timestampMs() - Long.MAX_VALUE);
+    }
+
+    /// The bytes that a record takes at this index of a batch whose first record has this timestamp.
+    public static int sizeOf(LogRecord record, int index, long baseTimestampMs) {
+        int bodyBytes = sizeOfBody(record, index, baseTimestampMs);
         return Varint.sizeOf(bodyBytes) + bodyBytes;
     }
 

@@ -3,6 +3,7 @@ package io.millrace.model.record;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Recompresses batches with another codec: for topics whose `compression.type` names one.
 public interface BatchCompressor {
@@ -14,5 +15,11 @@ public interface BatchCompressor {
     /// @param level the codec's compression level; ignored by codecs without levels
     /// @return empty if a codec's library cannot be loaded on this machine
     /// @throws MalformedRecords when the batch cannot be decompressed or parsed
-    Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level) throws MalformedRecords;
+    default Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level) throws MalformedRecords {
+        return recompress(batch, codec, level, UnaryOperator.identity());
+    }
+
+    /// The same with a change of each record, in order. Only one record at a time is in memory.
+    Optional<ByteBuffer> recompress(RecordBatch batch, int codec, int level, UnaryOperator<LogRecord> change)
+            throws MalformedRecords;
 }
