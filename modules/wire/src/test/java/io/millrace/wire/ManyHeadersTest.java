@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.model.record.RecordScanner;
+import io.millrace.model.record.RecordSelector;
+import io.millrace.model.record.Selection;
 import io.millrace.model.record.TimeToLive;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -86,6 +90,27 @@ class ManyHeadersTest {
         assertAllocatesAtMost(2 * RECORD_BYTES, () -> {
             var stamped = compressor.recompress(batch, batch.codec(), 1, record -> TimeToLive.withArrival(record, 9));
             assertTrue(stamped.orElseThrow().remaining() > batch.sizeBytes());
+        });
+    }
+
+    @Test
+    void aViewDoesNotCopyALargeRecord() throws Throwable {
+        var large = new LogRecord(
+                -1, 5, null, ByteBuffer.allocate(24 << 20), List.of(new Header("a", ByteBuffer.wrap(new byte[] {'1'
+                }))));
+        var plain =
+                new BatchBuilder().add(LogRecord.of(5, null, null)).add(large).build();
+        var batch = new RecordBatch(
+                LargeBatchCodec.GZIP
+                        .compress(plain, new KafkaBatchCompressor(reader))
+                        .orElseThrow(),
+                0);
+        var filter = ((HeaderFilter.Result.Valid) HeaderFilter.parse("a = '1'")).filter();
+        var scanner = new RecordScanner(new KafkaBatchDecompressor());
+        assertAllocatesAtMost(16 << 20, () -> {
+            var selector = new RecordSelector(filter);
+            scanner.scanStored(batch, 64 << 20, selector);
+            assertEquals(new Selection.Uncopied(BitSet.valueOf(new long[] {2})), selector.finish(batch));
         });
     }
 

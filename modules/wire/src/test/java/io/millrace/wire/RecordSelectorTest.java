@@ -3,6 +3,7 @@ package io.millrace.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchFilter;
@@ -73,6 +74,7 @@ class RecordSelectorTest {
         switch (selection) {
             case Selection.Whole.NONE -> assertEquals(List.of(), expected, message);
             case Selection.Whole.ALL -> assertEquals(all, expected, message);
+            case Selection.Uncopied _ -> fail("small records are copied: " + message);
             case Selection.Part part -> {
                 var rebuilt = part.complete(batch);
                 assertEquals(rebuilt.computeCrc(), rebuilt.crc(), message);

@@ -86,6 +86,8 @@ final class BatchTarget implements FuzzTarget {
         for (var record : records) assertNotNull(DueTime.of(record, 0, NOW_MS));
         var selected = switch (selector.finish(batch)) {
             case Selection.Whole whole -> whole == Selection.Whole.ALL ? records : List.<LogRecord>of();
+            case Selection.Uncopied(var kept) ->
+                kept.stream().mapToObj(records::get).toList();
             case Selection.Part part -> read(part.complete(batch));
         };
         assertEquals(

@@ -127,7 +127,7 @@ public final class RecordScanner {
     private boolean scanSelecting(RecordBatch batch, int maxBytes, Visitor visitor, List<RecordSelector> selectors)
             throws MalformedRecords, RecordsTooLarge {
         this.selectors = selectors.toArray(NO_SELECTORS);
-        for (var selector : selectors) startSelector(selector);
+        for (var selector : selectors) startSelector(selector, batch);
         try {
             return scanAll(batch, maxBytes, () -> scanRecords(batch.recordCount(), batch.baseTimestampMs(), visitor));
         } finally {
@@ -136,8 +136,8 @@ public final class RecordScanner {
         }
     }
 
-    private void startSelector(RecordSelector selector) {
-        selector.start();
+    private void startSelector(RecordSelector selector, RecordBatch batch) {
+        selector.start(batch);
         var headers = selector.headers();
         if (headers.maxNameBytes() > headerName.capacity())
             headerName = ByteBuffer.allocateDirect(headers.maxNameBytes());
@@ -360,8 +360,10 @@ public final class RecordScanner {
         for (var selector : selectors) selector.copyRuns();
         int length = limit - recordStart;
         int needed = Math.addExact(earlierBytes, length);
-        if (needed > earlier.length) earlier = Arrays.copyOf(earlier, Math.max(needed, 2 * earlier.length));
-        piece.get(recordStart, earlier, earlierBytes, length);
+        if (needed <= RecordSelector.MAX_COPIED_BYTES) {
+            if (needed > earlier.length) earlier = Arrays.copyOf(earlier, Math.max(needed, 2 * earlier.length));
+            piece.get(recordStart, earlier, earlierBytes, length);
+        }
         earlierBytes = needed;
     }
 

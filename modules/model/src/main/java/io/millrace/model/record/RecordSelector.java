@@ -4,6 +4,7 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.filter.HeaderValues;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the records of a batch that match a filter, while [RecordScanner] looks at them. Can be used for one
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing is copied if every record of an uncompressed batch matches.
 public final class RecordSelector {
+
+    /// Of a compressed batch, no more than this is copied: a small batch can have 64 MiB of records.
+    static final int MAX_COPIED_BYTES = 4 << 20;
 
     private final HeaderFilter filter;
     private final HeaderValues headers;
@@ -22,6 +26,9 @@ public final class RecordSelector {
     private int selectedCount;
     private int count;
     private int lastOffsetDelta;
+    private final BitSet kept = new BitSet();
+    private boolean isCompressed;
+    private boolean isCopying;
 
     /// The selected records of the current piece, which are copied together: where they begin and end. Those that
     /// follow each other have one beginning and one end.
@@ -41,7 +48,10 @@ public final class RecordSelector {
     }
 
     /// Begins with another batch.
-    void start() {
+    void start(RecordBatch batch) {
+        isCompressed = batch.isCompressed();
+        isCopying = true;
+        kept.clear();
         selectedBytes = RecordBatch.HEADER_BYTES;
         selectedCount = 0;
         count = 0;
@@ -50,14 +60,18 @@ public final class RecordSelector {
     }
 
     /// Ends a record. Its bytes are `earlier`, and after them those in `piece` from `from` to `to`.
+    ///
+    /// @param earlierBytes if more than [#MAX_COPIED_BYTES], `earlier` lacks them
     void add(int offsetDelta, byte[] earlier, int earlierBytes, ByteBuffer piece, int from, int to) {
         count++;
         if (!filter.matches(headers)) return;
         selectedCount++;
         lastOffsetDelta = offsetDelta;
+        kept.set(count - 1);
+        if (!isCopying) return;
         this.piece = piece;
         if (earlierBytes > 0) {
-            reserve(earlierBytes);
+            if (!reserve(earlierBytes)) return;
             System.arraycopy(earlier, 0, selected, selectedBytes, earlierBytes);
             selectedBytes += earlierBytes;
         } else if (runsLength > 0 && runs[runsLength - 1] == from) {
@@ -74,7 +88,7 @@ public final class RecordSelector {
         if (piece == null) return;
         int length = 0;
         for (int i = 0; i < runsLength; i += 2) length += runs[i + 1] - runs[i];
-        reserve(length);
+        if (!reserve(length)) return;
         for (int i = 0; i < runsLength; i += 2) {
             piece.get(runs[i], selected, selectedBytes, runs[i + 1] - runs[i]);
             selectedBytes += runs[i + 1] - runs[i];
@@ -83,11 +97,17 @@ public final class RecordSelector {
         piece = null;
     }
 
-    /// Most batches have one piece, so the first allocation is exact.
-    private void reserve(int length) {
+    /// Most batches have one piece, so the first allocation is exact. False if copying has ended.
+    private boolean reserve(int length) {
         int needed = Math.addExact(selectedBytes, length);
+        if (isCompressed && needed > MAX_COPIED_BYTES) {
+            isCopying = false;
+            piece = null;
+            return false;
+        }
         if (needed > selected.length)
             selected = Arrays.copyOf(selected, Math.max(needed, selected.length + selected.length / 2));
+        return true;
     }
 
     /// What was selected of `batch`, which has been scanned to its end, and still has its records.
@@ -95,6 +115,7 @@ public final class RecordSelector {
         if (selectedCount == 0) return Selection.Whole.NONE;
         if (selectedCount == count) return Selection.Whole.ALL;
         copyRuns();
+        if (!isCopying) return new Selection.Uncopied((BitSet) kept.clone());
         var bytes = ByteBuffer.wrap(selected, 0, selectedBytes);
         selected = new byte[0];
         return new Selection.Part(bytes, selectedCount, lastOffsetDelta, batch.baseTimestampMs());

@@ -1,6 +1,7 @@
 package io.millrace.model.record;
 
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /// Which records of a batch match a filter. Found by [RecordSelector].
 public sealed interface Selection {
@@ -10,6 +11,11 @@ public sealed interface Selection {
         NONE,
         ALL
     }
+
+    /// Some of the records of a compressed batch, which were too large to be copied. A [BatchFilter] can take them out.
+    ///
+    /// @param kept their indexes in the batch
+    record Uncopied(BitSet kept) implements Selection {}
 
     /// Some of the records, as the bytes of an uncompressed batch.
     final class Part implements Selection {

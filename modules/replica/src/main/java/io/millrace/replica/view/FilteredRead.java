@@ -4,13 +4,14 @@ import io.millrace.disk.FileSlice;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
+import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.RecordScanner;
 import io.millrace.model.record.RecordSelector;
 import io.millrace.model.record.Selection;
 import io.millrace.model.record.TransactionMarker;
-import io.millrace.replica.RecordScannerPool;
+import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /// records that match.
 ///
 /// If whole batches match, they are sent from the file. Otherwise the records are collected in memory, as
-/// uncompressed batches with their offsets. Markers and aborted transactions are left out. If records were left out
+/// batches with their offsets, uncompressed unless they are large.
+/// Markers and aborted transactions are left out. If records were left out
 /// at the end, a control record follows that has the offset of the last one. Consumers do not return control
 /// records, but continue after them; some of them get stuck after a batch without records.
 ///
@@ -186,11 +188,11 @@ public final class FilteredRead {
     /// called.
     ///
     /// @return NONE, or the error if the first batch cannot be read
-    Errors scan(LogSlice slice, Limit limit, RecordScannerPool scanners, TopicConfig config) {
+    Errors scan(LogSlice slice, Limit limit, BatchCodecs codecs, TopicConfig config) {
         long first = nextOffset;
-        var scanner = scanners.take();
+        var scanner = codecs.scanners().take();
         try {
-            scan(read(slice), slice, limit, scanner, config);
+            scan(read(slice), slice, limit, scanner, codecs.filter(), config);
             return Errors.NONE;
         } catch (IOException e) {
             LOG.warn("cannot read the records at offset {} for a view", nextOffset, e);
@@ -199,7 +201,7 @@ public final class FilteredRead {
             LOG.debug("cannot filter the batch at offset {}", nextOffset, e);
             return failure(first, Errors.CORRUPT_MESSAGE);
         } finally {
-            scanners.giveBack(scanner);
+            codecs.scanners().giveBack(scanner);
         }
     }
 
@@ -225,7 +227,13 @@ public final class FilteredRead {
             throw new IOException("the segment ends before position " + (start + length));
     }
 
-    private void scan(ByteBuffer bytes, LogSlice slice, Limit limit, RecordScanner scanner, TopicConfig config)
+    private void scan(
+            ByteBuffer bytes,
+            LogSlice slice,
+            Limit limit,
+            RecordScanner scanner,
+            BatchFilter batchFilter,
+            TopicConfig config)
             throws IOException, MalformedRecords {
         var selector = new RecordSelector(filter);
         beginSlice(bytes.limit());
@@ -237,7 +245,13 @@ public final class FilteredRead {
             if (size > bytes.limit() - position) break;
             boolean isLeftOut = batch.isControl() || slice.isAborted(batch);
             var selection = isLeftOut ? Selection.Whole.NONE : select(batch, scanner, selector, config);
-            add(batch, selection, position, bytes::get, limit);
+            if (selection instanceof Selection.Uncopied(var kept)) {
+                var part = new RecordBatch(batchFilter.filter(batch, kept, BatchFilter.NO_DELETE_HORIZON), 0);
+                lookedAtBytes = position + size;
+                advance(batch, addPart(part, bytes::get, limit));
+            } else {
+                add(batch, selection, position, bytes::get, limit);
+            }
             position += size;
         }
     }
@@ -285,7 +299,12 @@ public final class FilteredRead {
             case Selection.Whole.ALL -> addWhole(batch, position, bytes, limit);
             case Selection.Whole.NONE -> endRun(bytes, limit);
             case Selection.Part part -> addPart(part.complete(batch), bytes, limit);
+            case Selection.Uncopied _ -> throw new IllegalArgumentException("the records have to be filtered first");
         };
+        advance(batch, isAdded);
+    }
+
+    private void advance(RecordBatch batch, boolean isAdded) {
         if (!isAdded) {
             isFull = true;
             return;

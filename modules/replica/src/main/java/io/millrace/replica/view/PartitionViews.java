@@ -71,10 +71,10 @@ public final class PartitionViews implements PartitionExtension {
 
     /// A task that looks for matching records in a slice. It blocks, and returns the result of [FilteredRead#scan].
     public Supplier<Errors> scan(FilteredRead read, LogSlice slice, FilteredRead.Limit limit) {
-        var scanners = context.codecs().scanners();
+        var codecs = context.codecs();
         var config = host.config();
         return () -> {
-            var result = read.scan(slice, limit, scanners, config);
+            var result = read.scan(slice, limit, codecs, config);
             var unreadable = read.unreadable();
             if (unreadable != null) report(unreadable);
             return result;

@@ -137,7 +137,7 @@ final class RecentSelections {
                 continue;
             }
             var selection = batch.selections().of(filter);
-            if (selection == null) continue;
+            if (selection == null || selection instanceof Selection.Uncopied) continue;
             known.add(offsets.first(), new Found(batch.crc(), batch.partitionLeaderEpoch(), offsets.end(), selection));
         }
     }
