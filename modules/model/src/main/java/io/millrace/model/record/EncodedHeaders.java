@@ -31,14 +31,19 @@ public final class EncodedHeaders extends AbstractList<Header> {
     private final int[] positions;
     private final long nameBytes;
 
+    /// A bit for each length of a name, modulo 64. It spares most searches for a header that is not there.
+    private final long nameLengths;
+
     /// The headers that follow those in `bytes`.
     private final List<Header> appended;
 
-    private EncodedHeaders(ByteBuffer bytes, int count, int[] positions, long nameBytes, List<Header> appended) {
+    private EncodedHeaders(
+            ByteBuffer bytes, int count, int[] positions, long nameBytes, long nameLengths, List<Header> appended) {
         this.bytes = bytes;
         this.count = count;
         this.positions = positions;
         this.nameBytes = nameBytes;
+        this.nameLengths = nameLengths;
         this.appended = appended;
     }
 
@@ -65,11 +70,14 @@ public final class EncodedHeaders extends AbstractList<Header> {
         int start = in.position();
         var positions = new int[Math.ceilDiv(count, INDEX_INTERVAL)];
         long nameBytes = 0;
+        long nameLengths = 0;
         for (int i = 0; i < count; i++) {
             if (i % INDEX_INTERVAL == 0) positions[i / INDEX_INTERVAL] = in.position() - start;
-            nameBytes += skipHeader(in);
+            int length = skipHeader(in);
+            nameBytes += length;
+            nameLengths |= 1L << length;
         }
-        return new EncodedHeaders(bytes, count, positions, nameBytes, List.of());
+        return new EncodedHeaders(bytes, count, positions, nameBytes, nameLengths, List.of());
     }
 
     /// Encodes the headers of a stream, which is asked for twice.
@@ -129,14 +137,14 @@ public final class EncodedHeaders extends AbstractList<Header> {
     /// These headers and then others, over the same bytes.
     EncodedHeaders plus(List<Header> more) {
         var all = Stream.concat(appended.stream(), more.stream()).toList();
-        return new EncodedHeaders(bytes, count, positions, nameBytes, all);
+        return new EncodedHeaders(bytes, count, positions, nameBytes, nameLengths, all);
     }
 
     /// @param copiedAppended a copy of the [#unencoded] headers
     EncodedHeaders copy(List<Header> copiedAppended) {
         var copied =
                 ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
-        return new EncodedHeaders(copied, count, positions, nameBytes, copiedAppended);
+        return new EncodedHeaders(copied, count, positions, nameBytes, nameLengths, copiedAppended);
     }
 
     /// The share of the [#encoded] headers in [LogRecord#sizeBytes], where names count three times.
@@ -184,6 +192,7 @@ public final class EncodedHeaders extends AbstractList<Header> {
     Header findLast(String name) {
         for (var header : appended.reversed()) if (header.key().equals(name)) return header;
         var wanted = UTF_8.encode(name);
+        if ((nameLengths & (1L << wanted.remaining())) == 0) return null;
         var in = bytes.duplicate();
         int found = -1;
         while (in.hasRemaining()) {
