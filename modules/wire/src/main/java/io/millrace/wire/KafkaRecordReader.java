@@ -45,7 +45,7 @@ public final class KafkaRecordReader implements RecordReader {
                 && SnappyCodec.checkSizes(batch.bytes().position(RecordBatch.HEADER_BYTES), maxBytes)
                         > MAX_SMALL_RECORD_BYTES;
         if (hasLargeChunk) LARGE_RECORDS.lock();
-        try (var records = new RecordParser(batch, maxBytes)) {
+        try (var records = new LogRecordParser(batch, maxBytes)) {
             while (records.next()) {
                 if (!needsContent) visitor.accept(records.withoutContent());
                 else if (batch.isCompressed() && records.sizeBytes() > MAX_SMALL_RECORD_BYTES)
@@ -57,7 +57,7 @@ public final class KafkaRecordReader implements RecordReader {
         }
     }
 
-    private static void visitLarge(RecordParser records, Consumer<LogRecord> visitor) throws MalformedRecords {
+    private static void visitLarge(LogRecordParser records, Consumer<LogRecord> visitor) throws MalformedRecords {
         LARGE_RECORDS.lock();
         try {
             visitor.accept(records.record());

@@ -35,8 +35,8 @@ public enum LargeBatchCodec {
         return compressor.recompress(new RecordBatch(batch, batch.position()), type.id, type.defaultLevel());
     }
 
-    /// A batch with one record and no producer, compressed without a copy of the record; empty if the codec cannot be
-    /// loaded on this machine. Takes long.
+    /// A batch with one record and no producer, compressed without a copy of the record; empty if the codec
+    /// cannot be loaded on this machine. Takes long.
     public Optional<ByteBuffer> compress(LogRecord record) {
         var withoutProducer =
                 new BatchBuilder().add(LogRecord.of(0, null, null)).build();

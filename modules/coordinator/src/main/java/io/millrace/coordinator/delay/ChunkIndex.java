@@ -26,7 +26,7 @@ final class ChunkIndex {
     /// more than twice as large as the records there that wait.
     private static final long MIN_BYTES_TO_MOVE = 64 << 20;
 
-    /// They are also copied if that part of the log has more cancellations than this, and copying costs no more than
+    /// They are also copied if that part has more cancellations than this, and copying costs no more than
     /// [#MOVED_BYTES_PER_CANCELLATION]. A release without sweeps takes 100 bytes for each to replay the log.
     private static final long MIN_CANCELLATIONS_TO_MOVE = 200_000;
 

@@ -12,7 +12,7 @@ public sealed interface Selection {
         ALL
     }
 
-    /// Some of the records of a compressed batch, which were too large to be copied. A [BatchFilter] can take them out.
+    /// Some of the records of a compressed batch, too large to be copied. A [BatchFilter] can take them out.
     ///
     /// @param kept their indexes in the batch
     record Uncopied(BitSet kept) implements Selection {}

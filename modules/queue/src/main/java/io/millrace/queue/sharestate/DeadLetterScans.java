@@ -135,7 +135,7 @@ public final class DeadLetterScans {
                 });
     }
 
-    /// Keeps nothing of a dead letter, which may be large, but a header with the name of each source that it claims.
+    /// Keeps nothing of a dead letter, which may be large, but a header named after each source that it claims.
     private static RecordRangeReader.Mapping toClaims(ClusterImage image) {
         return (batch, letter) -> {
             if (batch.isControl()) return null;

@@ -16,10 +16,10 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.SnappyError;
 
-/// Parses the records of a batch for [KafkaRecordReader]. A record takes little more memory than its bytes, whereas
-/// Kafka's iterator creates objects for all headers. After each [#next], either [#record] or [#withoutContent] must
-/// be called once.
-final class RecordParser implements AutoCloseable {
+/// Parses the records of a batch for [KafkaRecordReader]. A record takes little more memory than its bytes,
+/// whereas Kafka's iterator creates objects for all headers. After each [#next], either [#record] or
+/// [#withoutContent] must be called once.
+final class LogRecordParser implements AutoCloseable {
 
     /// The attributes, and the deltas of timestamp and offset.
     private static final int MAX_PREFIX_BYTES = 1 + 10 + 5;
@@ -37,7 +37,7 @@ final class RecordParser implements AutoCloseable {
     private long totalBytes;
 
     /// @param maxBytes the most bytes of all records
-    RecordParser(RecordBatch batch, int maxBytes) throws MalformedRecords {
+    LogRecordParser(RecordBatch batch, int maxBytes) throws MalformedRecords {
         this.batch = batch;
         this.maxBytes = maxBytes;
         try {
