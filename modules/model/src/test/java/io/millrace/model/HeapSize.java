@@ -2,7 +2,6 @@ package io.millrace.model;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.function.Supplier;
 import org.openjdk.jol.info.GraphLayout;
 import org.openjdk.jol.info.GraphStats;
 
@@ -29,11 +28,12 @@ public final class HeapSize {
 
     /// Fails if `measuredBytes` exceed `assumedBytes`, with the classes that can be reached from `root`.
     public static void assertAtMost(long assumedBytes, long measuredBytes, Object root) {
-        Supplier<String> message = () -> "it takes %,d bytes, but %,d are assumed%n%s"
-                .formatted(
-                        measuredBytes,
-                        assumedBytes,
-                        GraphLayout.parseInstance(root).toFootprint());
-        assertTrue(measuredBytes <= assumedBytes, message);
+        assertTrue(
+                measuredBytes <= assumedBytes,
+                () -> "it takes %,d bytes, but %,d are assumed%n%s"
+                        .formatted(
+                                measuredBytes,
+                                assumedBytes,
+                                GraphLayout.parseInstance(root).toFootprint()));
     }
 }

@@ -41,7 +41,9 @@ final class FolderListing {
     Listing folders(String prefix) throws IOException {
         var found = new ArrayList<Listing.Entry>();
         var children = new Children(prefix);
-        while (found.size() <= ObjectStore.MAX_LISTED && children.next() instanceof Listing.Entry child) {
+        while (found.size() <= ObjectStore.MAX_LISTED) {
+            var child = children.next();
+            if (child == null) break;
             if (!child.key().endsWith("/") || child.key().compareTo(after) <= 0) continue;
             var first = new ArrayList<Listing.Entry>();
             addObjects(child.key(), first, 1);
@@ -57,7 +59,9 @@ final class FolderListing {
 
     private void addObjects(String prefix, List<Listing.Entry> found, int limit) throws IOException {
         var children = new Children(prefix);
-        while (found.size() < limit && children.next() instanceof Listing.Entry child) {
+        while (found.size() < limit) {
+            var child = children.next();
+            if (child == null) break;
             if (child.key().endsWith("/")) addObjects(child.key(), found, limit);
             else found.add(child);
         }

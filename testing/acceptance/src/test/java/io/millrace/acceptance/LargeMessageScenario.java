@@ -157,7 +157,9 @@ class LargeMessageScenario {
                 "max.request.size", 70 * MB,
                 "buffer.memory", 140 * MB);
         try (var producer = node.producer(settings)) {
-            for (var value : values) producer.send(new ProducerRecord<>(name, 0, "key", value, headers));
+            for (var value : values) {
+                var _ = producer.send(new ProducerRecord<>(name, 0, "key", value, headers)); // the end offset tells
+            }
         }
         assertEquals(Map.of(0, (long) values.size()), TestTopics.endOffsets(node, name));
         return name;

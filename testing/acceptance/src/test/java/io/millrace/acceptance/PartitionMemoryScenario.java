@@ -97,8 +97,9 @@ class PartitionMemoryScenario {
             for (int first = 0; first < RECORDS; first += RECORDS_PER_TRANSACTION) {
                 producer.beginTransaction();
                 for (int record = first; record < first + RECORDS_PER_TRANSACTION; record++)
-                    for (int partition = 0; partition < partitions; partition++)
-                        producer.send(new ProducerRecord<>(topic, partition, timeMs + record, null, VALUE));
+                    for (int partition = 0; partition < partitions; partition++) {
+                        var _ = producer.send(new ProducerRecord<>(topic, partition, timeMs + record, null, VALUE));
+                    }
                 producer.flush();
                 if (first == 0) producer.commitTransaction();
                 else producer.abortTransaction();

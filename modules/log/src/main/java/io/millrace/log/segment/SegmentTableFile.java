@@ -65,7 +65,7 @@ public final class SegmentTableFile<R extends SegmentTable.Row> {
     public void write(SegmentTable<R> table) throws IOException {
         if (withWrittenBase == null || !table.sharesBaseWith(withWrittenBase)) {
             withWrittenBase = null;
-            var lines = table.base().stream().map(R::format).toList();
+            var lines = table.base().stream().map(SegmentTable.Row::format).toList();
             replace(name, lines);
             baseChecksum = checksum(lines);
             withWrittenBase = table;

@@ -11,15 +11,17 @@ import java.util.Map;
 /// The ledgers of a run, and the clients that read their topics until the run ends. Belongs to the main thread.
 final class Readers {
 
-    private static final long POLL_PAUSE_MS = 4_000;
     private static final Duration FINAL_READ_TIMEOUT = Duration.ofMinutes(3);
 
     private final List<Ledger> ledgers = new ArrayList<>();
     private final List<PeriodicThread> threads = new ArrayList<>();
     private final SoakClients clients;
     private final Findings findings;
+    private final long pollPauseMs;
 
-    Readers(SoakClients clients, Findings findings) {
+    /// @param pollPauseMs a poll gets records of one segment, so readers fall behind if segments roll more often
+    Readers(SoakClients clients, Findings findings, long pollPauseMs) {
+        this.pollPauseMs = pollPauseMs;
         this.clients = clients;
         this.findings = findings;
     }
@@ -36,7 +38,7 @@ final class Readers {
         start("group " + ledger.topic(), () -> {
             var records = consumer.poll(SoakClients.POLL);
             for (var record : records) if (record.value() != null) reader.onRead(record);
-            return POLL_PAUSE_MS;
+            return pollPauseMs;
         });
     }
 

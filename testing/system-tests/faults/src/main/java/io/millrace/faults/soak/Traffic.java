@@ -46,7 +46,7 @@ final class Traffic {
     Traffic(SoakCluster cluster, Findings findings, WriteLatency latency) throws Exception {
         this.findings = findings;
         clients = cluster.clients();
-        readers = new Readers(clients, findings);
+        readers = new Readers(clients, findings, 4_000);
         var create = "topic create --partitions 3 ";
         cluster.run(create + PLAIN);
         cluster.run(create + TRANSACTIONS);

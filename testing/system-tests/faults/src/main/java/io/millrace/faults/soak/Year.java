@@ -143,8 +143,10 @@ final class Year {
     /// Waits until at most `limit` tasks are under way, and throws the failure of a task that has ended.
     private void awaitTasks(int limit) throws Exception {
         while (true) {
-            for (var task : tasks.stream().filter(Future::isDone).toList()) {
-                tasks.remove(task);
+            for (var all = tasks.iterator(); all.hasNext(); ) {
+                var task = all.next();
+                if (!task.isDone()) continue;
+                all.remove();
                 task.get();
             }
             if (tasks.size() <= limit) return;

@@ -56,7 +56,7 @@ final class YearTraffic {
         this.days = days;
         this.findings = findings;
         clients = cluster.clients("soak");
-        readers = new Readers(clients, findings);
+        readers = new Readers(clients, findings, days.dayMs() / 4);
         var inStore = " --config local.retention.ms=" + days.ms(3);
         var forEver = " --config retention.ms=-1";
         audit = create(cluster, AUDIT, "1 --config index.interval.bytes=0" + forEver, false);
