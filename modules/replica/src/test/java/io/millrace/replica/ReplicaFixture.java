@@ -101,7 +101,7 @@ final class ReplicaFixture implements AutoCloseable {
                 logDirectories,
                 new BatchCodecs(
                         reader,
-                        (batch, codec, level) -> Optional.of(recompressed(codec)),
+                        (batch, codec, level, _) -> Optional.of(recompressed(codec)),
                         filter,
                         new RecordScannerPool(KafkaBatchDecompressor::new)),
                 loop,

@@ -45,7 +45,7 @@ class ShardsTest {
     private Shards shards(LogDirectory directory, Peers peers) {
         var codecs = new BatchCodecs(
                 (batch, visitor) -> {},
-                (batch, codec, level) -> Optional.of(batch.bytes()),
+                (batch, codec, level, _) -> Optional.of(batch.bytes()),
                 (batch, kept, horizon) -> batch.bytes(),
                 new RecordScannerPool(KafkaBatchDecompressor::new));
         var context = new ShardContext(

@@ -72,7 +72,7 @@ public final class TestRequests {
         RecordReader noReader = (batch, visitor) -> {
             throw new UnsupportedOperationException("no records in this test");
         };
-        BatchCompressor noPacker = (batch, codec, level) -> {
+        BatchCompressor noPacker = (batch, codec, level, _) -> {
             throw new UnsupportedOperationException("no records in this test");
         };
         BatchFilter noFilter = (batch, kept, horizon) -> {
