@@ -226,7 +226,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value }} % of its budget for {{ $labels.kind }}"
-          action: "Find the client that creates them, or give the nodes a larger heap; see docs/reference/limits.md."
+          action: "Find the client that creates them, delete abandoned groups, or give the nodes a larger heap; see docs/reference/limits.md."
 
       - alert: MillraceProducersRefused
         expr: increase(millrace_producers_refused_total{job="millrace"}[5m]) > 0

@@ -16,6 +16,7 @@ import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.quorum.ratis.RatisConfig;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -97,6 +98,9 @@ class ClusterTest {
             nodes.clear();
             begin(1);
             create(nodes.getFirst(), "topic-" + restart);
+            // the log keeps so many entries although a snapshot has them
+            for (int i = 0; restart == 1 && i < RatisConfig.ENTRIES_PER_SNAPSHOT; i++)
+                nodes.getFirst().submit(new AllocateProducerIds(1));
         }
         assertFalse(hasFirstEntry(1), "everything is still in the log");
 

@@ -118,7 +118,12 @@ public final class DelayedAppends implements PartitionExtension {
     @Override
     public BatchValidator.Result withhold(Valid valid, TopicConfig config, long nowMs) {
         return config.allowsDelays()
-                ? DelayedRecordSelection.select(valid, context.codecs(), config.delayMs(), nowMs)
+                ? DelayedRecordSelection.select(
+                        valid,
+                        context.codecs(),
+                        config.delayMs(),
+                        nowMs,
+                        context.metrics().sharedHeap().heapBytes())
                 : valid;
     }
 

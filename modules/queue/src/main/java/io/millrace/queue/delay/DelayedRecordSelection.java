@@ -47,18 +47,14 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     private int index;
 
     private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long heapBytes) {
-        this.maxDelayedBytes = heapBytes / HEAP_DIVISOR;
+        this.maxDelayedBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes / HEAP_DIVISOR;
         this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;
     }
 
+    /// @param heapBytes of the node; 0 for no limit
     /// @return the batch without its delayed records, or why it is refused
-    static BatchValidator.Result select(
-            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs) {
-        return select(valid, codecs, defaultDelayMs, nowMs, Runtime.getRuntime().maxMemory());
-    }
-
     static BatchValidator.Result select(
             BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, long heapBytes) {
         var batch = valid.batch();

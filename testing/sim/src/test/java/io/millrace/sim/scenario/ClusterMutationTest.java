@@ -193,9 +193,9 @@ class ClusterMutationTest {
                 new Mutation(
                         "lose the last offset of a compacted batch",
                         "R4",
-                        "wire.KafkaBatchFilter",
-                        "filter",
-                        new RemoveCall("overrideLastOffset")));
+                        "wire.BatchWriter",
+                        "buildReplacement",
+                        new ReplaceCall("lastOffset", "baseOffset")));
     }
 
     /// Among them are known bugs of other systems: dirty reads, hanging transactions, and transactions that

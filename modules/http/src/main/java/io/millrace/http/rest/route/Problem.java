@@ -82,7 +82,7 @@ public final class Problem extends Exception {
                         413,
                         "message too large",
                         failure.detail(),
-                        "read it with a Kafka client or millrace consume, or give the node a larger heap; a read of messages goes on at offset %d with skip_too_large=true"
+                        "use a Kafka client or the command line (millrace consume, millrace dlq), or give the node a larger heap; GET topics/{topic}/messages goes on at offset %d with skip_too_large=true"
                                 .formatted(message.nextOffset()));
             case Failure.OtherKindOfGroup(var group) ->
                 of(
