@@ -506,6 +506,7 @@ class DeadLetterWriterTest {
                 List.of("User:anna may read topic dlq.billing", "User:bela may describe topic dlq.billing"),
                 fixture.quorum.image().accessControl().acls().byId().values().stream()
                         .map(Acl::toString)
+                        .sorted()
                         .toList());
         fixture.create("dlq.billing", topic.id(), 4, "errors.deadletterqueue.group.enable", "true");
         while (fixture.shard(0).image().index() < fixture.quorum.image().index()) fixture.applyRecords();
