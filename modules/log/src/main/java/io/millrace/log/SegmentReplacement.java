@@ -59,7 +59,7 @@ final class SegmentReplacement {
     CompactionBacklog backlog(LogConfig config, long startOffset, long safeEnd) {
         if (!config.compaction().isEnabled()) return CompactionBacklog.NONE;
         long nowNs = partitionDir.clock().monotonicNs();
-        return CompactionBacklog.of(segments.all(), config.compaction(), firstDirtyOffset(startOffset), safeEnd, nowNs);
+        return CompactionBacklog.of(segments.all(), config, firstDirtyOffset(startOffset), safeEnd, nowNs);
     }
 
     /// The first offset that is not compacted. A checkpoint from before a truncation is ignored.

@@ -1,6 +1,6 @@
 package io.millrace.log.compaction;
 
-import io.millrace.log.config.CompactionConfig;
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.segment.Segment;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,11 +14,21 @@ import java.util.concurrent.TimeUnit;
 /// @param end              a compaction could get up to this offset
 /// @param cleanBytes       size of the segments before `firstDirtyOffset`
 /// @param dirtyBytes       size of the segments from `firstDirtyOffset` to `end`
-/// @param isDue            whether the dirty share is large enough, or records are too old to wait
+/// @param isDue            whether the dirty share is large enough, records are too old to wait, or tiny segments
+///                         have piled up
 public record CompactionBacklog(long firstDirtyOffset, long end, long cleanBytes, long dirtyBytes, boolean isDue) {
 
     /// The backlog of a log that is not compacted.
     public static final CompactionBacklog NONE = new CompactionBacklog(0, 0, 0, 0, false);
+
+    /// A segment is tiny below this part of `segment.bytes`. It was closed by its age.
+    private static final int TINY_DIVISOR = 1024;
+
+    /// More tiny dirty segments are compacted, which merges them: a quiet table takes years to reach its ratio.
+    private static final int MAX_TINY_SEGMENTS = 16;
+
+    /// A compaction rewrites the whole log, so a large log waits for one more tiny segment per so many bytes.
+    private static final long BYTES_PER_TINY_SEGMENT = 16 << 20;
 
     /// The dirty share of the log, between 0 and 1.
     public double ratio() {
@@ -35,7 +45,9 @@ public record CompactionBacklog(long firstDirtyOffset, long end, long cleanBytes
     /// @param safeEnd          everything before is stable and on the disk
     /// @param nowNs            on the monotonic clock
     public static CompactionBacklog of(
-            List<Segment> segments, CompactionConfig config, long firstDirtyOffset, long safeEnd, long nowNs) {
+            List<Segment> segments, LogConfig logConfig, long firstDirtyOffset, long safeEnd, long nowNs) {
+        var config = logConfig.compaction();
+        int tinySegments = 0;
         long cleanBytes = 0;
         long dirtyBytes = 0;
         long end = segments.getFirst().baseOffset();
@@ -47,12 +59,15 @@ public record CompactionBacklog(long firstDirtyOffset, long end, long cleanBytes
             } else {
                 if (ageMs(segment.lastAppendNs(), nowNs) < config.minLagMs()) break;
                 dirtyBytes += segment.sizeBytes();
+                if (segment.sizeBytes() < logConfig.segmentBytes() / TINY_DIVISOR) tinySegments++;
                 isOverdue |= ageMs(segment.firstAppendNs(), nowNs) > config.maxLagMs();
             }
             end = segment.endOffset();
         }
         var backlog = new CompactionBacklog(firstDirtyOffset, end, cleanBytes, dirtyBytes, false);
-        boolean isDue = dirtyBytes > 0 && (isOverdue || backlog.ratio() > config.minDirtyRatio());
+        boolean isQuiet = tinySegments > MAX_TINY_SEGMENTS + cleanBytes / BYTES_PER_TINY_SEGMENT;
+        double minRatio = (isQuiet ? config.whenIdle() : config).minDirtyRatio();
+        boolean isDue = dirtyBytes > 0 && (isOverdue || backlog.ratio() > minRatio);
         return new CompactionBacklog(firstDirtyOffset, end, cleanBytes, dirtyBytes, isDue);
     }
 

@@ -8,6 +8,8 @@ import io.millrace.log.CompactionFixture;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// When a log is due for compaction.
 class CompactionBacklogTest {
@@ -45,6 +47,21 @@ class CompactionBacklogTest {
         log.put("key8=1");
         log.roll();
         assertTrue(of(log).isDue());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.99, true", "1, false"})
+    void manyTinySegmentsAreMergedUnlessTheRatioForbidsCompaction(String ratio, boolean isDue) throws IOException {
+        var log = new CompactionFixture("min.cleanable.dirty.ratio", ratio, "segment.bytes", "1000000");
+        log.put("table=" + "x".repeat(500));
+        log.roll();
+        log.clean();
+        for (int day = 0; day < 17; day++) {
+            assertFalse(of(log).isDue());
+            log.put("key" + day + "=1");
+            log.roll();
+        }
+        assertEquals(isDue, of(log).isDue());
     }
 
     @Test
