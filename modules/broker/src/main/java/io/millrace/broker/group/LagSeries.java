@@ -25,7 +25,7 @@ final class LagSeries {
     private static final Logger LOG = LoggerFactory.getLogger(LagSeries.class);
 
     /// A group stays running for so long after its last activity.
-    private static final long RUNNING_MS = 600_000;
+    static final long RUNNING_MS = 600_000;
 
     /// On average, for running groups and again for the other groups. Sums of more offsets keep their values for
     /// some rounds.

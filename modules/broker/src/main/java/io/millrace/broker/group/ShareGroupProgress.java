@@ -22,11 +22,20 @@ import java.util.Set;
 /// instance per event loop, for the groups that the loop coordinates.
 final class ShareGroupProgress {
 
-    /// More partitions take turns.
-    private static final int MAX_PARTITIONS_PER_REFRESH = 10_000;
+    /// So many partitions of running groups are asked for in each refresh, and as many that are not known yet.
+    private static final int MAX_URGENT_PER_REFRESH = 10_000;
+
+    /// The other partitions take turns.
+    private static final int TURNS_PER_REFRESH = 1_000;
 
     /// @param changedMs when the group was first seen, or last seen to make progress
-    private record GroupProgress(Map<SharePartition, SummaryResult.Found> states, boolean hasMembers, long changedMs) {}
+    private record GroupProgress(
+            Map<SharePartition, SummaryResult.Found> states, boolean hasMembers, boolean hasAdvanced, long changedMs) {
+
+        boolean hasAdvancedLately(long nowMs) {
+            return hasAdvanced && nowMs - changedMs < LagSeries.RUNNING_MS;
+        }
+    }
 
     private final ShareStateStore states;
     private final Shard shard;
@@ -67,16 +76,22 @@ final class ShareGroupProgress {
         });
     }
 
-    /// The groups with members do not wait for their turn among the other groups.
+    /// Running and new groups do not wait for their turn among the abandoned groups.
     private Set<SharePartition> nextToAsk(List<SharePartition> partitions, Set<String> withMembers) {
         int first = nextIndex < partitions.size() ? nextIndex : 0;
-        int end = Math.min(partitions.size(), first + MAX_PARTITIONS_PER_REFRESH);
+        int end = Math.min(partitions.size(), first + TURNS_PER_REFRESH);
         nextIndex = end < partitions.size() ? end : 0;
         var asked = new LinkedHashSet<>(partitions.subList(first, end));
-        partitions.stream()
-                .filter(partition -> withMembers.contains(partition.group()))
-                .limit(MAX_PARTITIONS_PER_REFRESH)
-                .forEach(asked::add);
+        long nowMs = clock.wallMs();
+        int running = 0;
+        int unknown = 0;
+        for (var partition : partitions) {
+            var group = latest.get(partition.group());
+            boolean isRunning =
+                    withMembers.contains(partition.group()) || (group != null && group.hasAdvancedLately(nowMs));
+            if (!isRunning && group != null && group.states().containsKey(partition)) continue;
+            if ((isRunning ? running++ : unknown++) < MAX_URGENT_PER_REFRESH) asked.add(partition);
+        }
         return asked;
     }
 
@@ -97,7 +112,8 @@ final class ShareGroupProgress {
         byGroup.forEach((id, found) -> {
             var before = latest.get(id);
             long changedMs = before == null || advanced.contains(id) ? nowMs : before.changedMs();
-            merged.put(id, new GroupProgress(found, withMembers.contains(id), changedMs));
+            boolean hasAdvanced = advanced.contains(id) || (before != null && before.hasAdvanced());
+            merged.put(id, new GroupProgress(found, withMembers.contains(id), hasAdvanced, changedMs));
         });
         return merged;
     }
