@@ -46,6 +46,10 @@ final class Dormancy {
 
     private boolean isChecking;
 
+    /// Whether the heap was full when this check began. Then it closes all logs that are unused since the last
+    /// check.
+    private boolean needsMemory;
+
     /// Written by the loop, read by the thread that collects metrics.
     private final AtomicInteger dormantCount = new AtomicInteger();
 
@@ -101,6 +105,7 @@ final class Dormancy {
                     for (var directory : context.logDirectories().all())
                         if (directory.hasFailed() && failedDirectories.add(directory)) reviewAll();
                     schedule.checkMaintenance();
+                    needsMemory = lifecycle.wakeQueue().needsMemory();
                     checkSlice(partitions.openSlots().iterator());
                 });
     }
@@ -122,7 +127,7 @@ final class Dormancy {
     private boolean isIdle(PartitionSlot slot, Partition partition, long nowNs) {
         long idleNs = partition.usage().idleNs(nowNs);
         return isOn()
-                && (idleNs >> slot.shortSleeps) >= maxIdleNs
+                && (idleNs >> slot.shortSleeps) >= (needsMemory ? 0 : maxIdleNs)
                 && isAllowed(replication.image(), slot)
                 && (idleNs >= RETRY_WAIT_NS
                         || partition.appender().lowestSequences().isEmpty())

@@ -62,8 +62,10 @@ final class PartitionLifecycle {
     private final LatestTopicConfig latestConfig;
     private final Dormancy dormancy;
     private final LogSearch search;
+    private final WakeQueue wakeQueue;
     private final ArrayDeque<PartitionSlot> unopened = new ArrayDeque<>();
     private int openingCount;
+    private boolean isOpeningPaused;
     private volatile int unopenedCount;
 
     /// @param image  supplies the current metadata image
@@ -83,6 +85,7 @@ final class PartitionLifecycle {
         this.latestConfig = new LatestTopicConfig(context);
         this.replication = new ShardReplication(loop, context, image, shards, this::truncateOrRestart, this::reopen);
         this.directoryMoves = new DirectoryMoves(loop, context, new MovablePartitions(), image);
+        this.wakeQueue = new WakeQueue(loop, context, () -> shards.get().all().size(), this::open);
         this.dormancy = new Dormancy(loop, context, partitions, this, replication);
         this.search = new LogSearch(context.logDirectories(), replication, this::onSearched);
     }
@@ -94,6 +97,7 @@ final class PartitionLifecycle {
         if (work == Work.NONE && slot.state().equals(before)) return;
         var dormant = slot.dormant();
         partitions.onStateChanged(slot);
+        wakeQueue.onStateChanged(slot, before);
         if (dormant != null && before.dormant() == null) {
             if (work == Work.CLOSE_IDLE) slot.closedNs = context.clock().monotonicNs();
             dormancy.begin(slot, dormant);
@@ -138,6 +142,10 @@ final class PartitionLifecycle {
 
     Dormancy dormancy() {
         return dormancy;
+    }
+
+    WakeQueue wakeQueue() {
+        return wakeQueue;
     }
 
     /// The slot in which a partition is open; null if it is not open any more.
@@ -192,9 +200,21 @@ final class PartitionLifecycle {
 
     /// Opens the next partitions in the queue.
     void openNext() {
-        while (openingCount < MAX_OPENING && !unopened.isEmpty()) open(unopened.poll());
+        while (!isOpeningPaused && openingCount < MAX_OPENING && !unopened.isEmpty()) {
+            open(unopened.poll());
+            if (dormancy.isOn() && wakeQueue.needsMemory()) pauseOpening();
+        }
         search.searchNext(this::openNext);
         unopenedCount = search.size() + unopened.size() + openingCount;
+    }
+
+    /// Lets the logs that were opened go dormant, as after a start that has to recover more logs than fit.
+    private void pauseOpening() {
+        isOpeningPaused = true;
+        loop.schedule(WakeSchedule.WAKE_INTERVAL_NS, () -> {
+            isOpeningPaused = false;
+            openNext();
+        });
     }
 
     /// The number of partitions that are neither open nor dormant yet; may be read from any thread.

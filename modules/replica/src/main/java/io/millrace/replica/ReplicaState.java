@@ -121,6 +121,11 @@ sealed interface ReplicaState {
         return null;
     }
 
+    /// Whether the log is in memory, or about to be.
+    default boolean hasLog() {
+        return this instanceof Open || isOnFileThread();
+    }
+
     /// Whether a file thread is working on the log, and will return it.
     default boolean isOnFileThread() {
         return this instanceof Opening || this instanceof Closing;

@@ -218,11 +218,12 @@ public final class Shard {
     }
 
     /// Looks up a partition. Completes when it is open, and opens it before those that nothing has requested.
+    /// A dormant partition may have to wait for memory ([WakeQueue]).
     public Promise<LookupResult> find(Uuid topic, int index) {
         var slot = localPartitions.find(topic, index);
         if (slot == null) return Promise.completed(new LookupResult.Unavailable(lookupError(topic, index)));
         if (slot.partition() != null) slot.partition().usage().onUsed();
-        lifecycle.open(slot);
+        lifecycle.wakeQueue().request(slot);
         if (slot.state().isOnFileThread() && hasHandedOver(slot.id))
             return Promise.completed(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
         return slot.whenOpen();
@@ -370,6 +371,16 @@ public final class Shard {
         for (var resource : changed)
             if (resource.kind() == ConfigResource.Kind.TOPIC)
                 image.topic(resource.name()).ifPresent(this::configure);
+    }
+
+    /// Whether new and idle replicas are dormant.
+    public boolean isDormancyOn() {
+        return lifecycle.dormancy().isOn();
+    }
+
+    /// The number of logs that are open, or being opened or closed; may be read from any thread.
+    public int logCount() {
+        return lifecycle.wakeQueue().logCount();
     }
 
     /// The number of dormant replicas; may be read from any thread.

@@ -36,7 +36,7 @@ public final class WakeSchedule {
     }
 
     /// Waking takes about a millisecond on each replica, so this leaves most of the time to clients.
-    private static final long WAKE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    static final long WAKE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /// Later times count as never.
     private static final long MAX_WAIT_MS = TimeUnit.DAYS.toMillis(3650);

@@ -14,13 +14,14 @@ import io.millrace.model.PartitionMemory;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.SharedHeap;
 import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Refuses new partitions for which the state of clients has left no room in the [SharedHeap]. The controller does
+/// Refuses new partitions for which the state of clients has left no memory in the [SharedHeap]. The controller does
 /// not know that state, so the node that gets the request takes itself as typical. An instance serves one request,
 /// and counts what it has admitted.
 public final class PartitionHeapCheck {
@@ -32,26 +33,28 @@ public final class PartitionHeapCheck {
 
     private final ClusterImage image;
     private final SharedHeap heap;
-    private final long usedBytes;
+    private final int node;
+    private final long replicaBytes;
     private long admittedBytes;
 
     public PartitionHeapCheck(Shard shard) {
         this.image = shard.image();
         this.heap = shard.sharedHeap();
-        this.usedBytes = reservedBytes(image, shard.nodeId());
+        this.node = shard.nodeId();
+        this.replicaBytes =
+                shard.isDormancyOn() ? PartitionMemory.DORMANT_REPLICA_BYTES : PartitionMemory.ACTIVE_REPLICA_BYTES;
     }
 
-    /// What the partitions of a node take when all of them are active.
-    public static long reservedBytes(ClusterImage image, int node) {
+    /// What the [SharedHeap] counts for the partitions of a node. Moves and repairs can put more than their budget
+    /// on a node, and that must not take all memory from its clients. Any thread.
+    public static long sharedBytes(ClusterImage image, Shards shards) {
+        var first = shards.all().getFirst();
+        long logs = 0;
+        for (var shard : shards.all()) logs += shard.logCount();
         var counts = image.partitionCounts();
-        return counts.replicas().getOrDefault(node, 0) * PartitionMemory.ACTIVE_REPLICA_BYTES
-                + counts.all() * PartitionMemory.METADATA_BYTES;
-    }
-
-    /// What the [SharedHeap] counts for them. Moves and repairs can put more than their budget on a node, and that must
-    /// not take all room from its clients.
-    public static long sharedBytes(ClusterImage image, int node, SharedHeap heap) {
-        return Math.min(reservedBytes(image, node), heap.heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100);
+        long bytes = PartitionMemory.dormantBytes(counts.replicas().getOrDefault(first.nodeId(), 0), counts.all())
+                + logs * (PartitionMemory.ACTIVE_REPLICA_BYTES - PartitionMemory.DORMANT_REPLICA_BYTES);
+        return Math.min(bytes, first.sharedHeap().heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100);
     }
 
     /// Whether so many new partitions fit. Partitions that exceed their own budget are left to the controller,
@@ -60,11 +63,12 @@ public final class PartitionHeapCheck {
         if (partitions <= 0) return true;
         int nodes = Math.max(1, NodeSettings.countTakingReplicas(image));
         long replicas = Math.ceilDiv((long) partitions * Math.clamp(replicationFactor, 1, nodes), nodes);
-        long bytes = admittedBytes
-                + replicas * PartitionMemory.ACTIVE_REPLICA_BYTES
-                + partitions * PartitionMemory.METADATA_BYTES;
-        if (usedBytes + bytes > heap.heapBytes() * PartitionMemory.MAX_HEAP_PERCENT / 100) return true;
-        if (!heap.admits(usedBytes, bytes)) return false;
+        var counts = image.partitionCounts();
+        long existing = counts.replicas().getOrDefault(node, 0);
+        if (existing + replicas > PartitionMemory.maxReplicas(heap.heapBytes(), (long) counts.all() + partitions))
+            return true;
+        long bytes = admittedBytes + replicas * replicaBytes + partitions * PartitionMemory.METADATA_BYTES;
+        if (!heap.admits(existing * replicaBytes, bytes)) return false;
         admittedBytes = bytes;
         return true;
     }

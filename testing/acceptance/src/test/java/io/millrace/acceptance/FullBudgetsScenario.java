@@ -14,17 +14,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clients")
 class FullBudgetsScenario {
 
+    /// If all of them were open, they would take two thirds of the heap.
+    private static final int WIDE_PARTITIONS = 14_000;
+
+    /// Their logs do not fit beside the state of clients.
+    private static final int WRITTEN_PARTITIONS = 8_000;
+
+    private static final int PARTITIONS_PER_TOPIC = 1_000;
+
     @TempDir
     private Path directory;
 
@@ -42,7 +54,7 @@ class FullBudgetsScenario {
     private final String bootstrap = "127.0.0.1:" + port;
 
     @Test
-    void theStateOfClientsFillsTheHeapAndThenPartitionsAreRefused() throws Exception {
+    void aFullNodeRefusesNewcomersServesAllItsPartitionsAndStartsAgain() throws Exception {
         List<Object> stored;
         try (var node = start();
                 var admin = TestTopics.admin(bootstrap);
@@ -51,6 +63,9 @@ class FullBudgetsScenario {
                     .topicId(TOPIC));
             assertServes(rpc, 0);
             createCoordinators(admin);
+            for (var topic : wideTopics(WIDE_PARTITIONS))
+                get(admin.createTopics(List.of(new NewTopic(topic, PARTITIONS_PER_TOPIC, (short) 1)))
+                        .all());
             var flood = new StateFlood(rpc, topicId);
             var accepted = List.of(
                     flood.shareGroups(),
@@ -61,8 +76,10 @@ class FullBudgetsScenario {
                     flood.groups(),
                     flood.members());
             assertFalse(accepted.contains(0), accepted::toString);
+            assertTrue(groups(admin).size() > 2_000, () -> "dormant partitions take little memory: " + accepted);
             assertRefusesPartitions(admin);
             assertRefusesAQueue(admin);
+            writeToWideTopics();
             assertServes(rpc, 1);
             stored = stored(admin);
             node.kill9();
@@ -72,6 +89,36 @@ class FullBudgetsScenario {
                 var rpc = RawConnection.connect(port, Await.DEFAULT_TIMEOUT)) {
             assertEquals(stored, stored(admin));
             assertServes(rpc, 2);
+            var topic = wideTopics(WRITTEN_PARTITIONS).getLast();
+            var expected = IntStream.range(0, PARTITIONS_PER_TOPIC).mapToObj(index -> topic + "/" + index);
+            var read = TestTopics.values(bootstrap, topic).stream();
+            assertEquals(expected.sorted().toList(), read.sorted().toList());
+        }
+    }
+
+    private static List<String> wideTopics(int partitions) {
+        return IntStream.range(0, partitions / PARTITIONS_PER_TOPIC)
+                .mapToObj(number -> "wide-" + number)
+                .toList();
+    }
+
+    private void writeToWideTopics() throws Exception {
+        var settings = Map.<String, Object>of(
+                "bootstrap.servers",
+                bootstrap,
+                "batch.size",
+                100,
+                "enable.idempotence",
+                false,
+                "delivery.timeout.ms",
+                300_000);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (var topic : wideTopics(WRITTEN_PARTITIONS)) {
+                var sent = IntStream.range(0, PARTITIONS_PER_TOPIC)
+                        .mapToObj(index -> producer.send(new ProducerRecord<>(topic, index, null, topic + "/" + index)))
+                        .toList();
+                for (var record : sent) assertEquals(0, record.get().offset());
+            }
         }
     }
 
@@ -81,6 +128,7 @@ class FullBudgetsScenario {
                 http.listen=127.0.0.1:%d
                 log.dirs=%s
                 log.durability=page-cache
+                partition.idle.ms=600000
                 group.consumer.session.timeout.ms=600000
                 group.consumer.max.session.timeout.ms=600000
                 """.formatted(bootstrap, Ports.free(), directory.resolve("data"));
@@ -96,9 +144,9 @@ class FullBudgetsScenario {
         get(admin.listTransactions().all());
     }
 
-    /// An empty node takes them.
+    /// They fit into the budget of partitions.
     private static void assertRefusesPartitions(Admin admin) {
-        var created = admin.createTopics(List.of(new NewTopic("wide", 9_000, (short) 1)));
+        var created = admin.createTopics(List.of(new NewTopic("further", 1_500, (short) 1)));
         var refusal = assertThrows(ExecutionException.class, created.all()::get).getCause();
         assertInstanceOf(PolicyViolationException.class, refusal);
         assertTrue(String.valueOf(refusal).contains("state of clients"), String.valueOf(refusal));

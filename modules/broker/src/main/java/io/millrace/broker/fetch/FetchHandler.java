@@ -9,6 +9,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.ColdReads;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.SessionMemory;
 import io.millrace.rpc.PeerHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,10 +58,12 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         this.maxBytes = maxBytes;
         this.followerHandler = new FollowerFetchHandler(shards, coldReads, maxBytes);
         int loops = shards.all().size();
+        var memory = new SessionMemory(shards.all().getFirst().sharedHeap());
         for (var _ : shards.all()) {
             sessionsByLoop.add(new FetchSessionCache(
                     limits.sessions() == 0 ? 0 : Math.max(1, limits.sessions() / loops),
                     Math.max(1, limits.partitions() / loops),
+                    memory,
                     new Random(random.nextLong())));
         }
     }

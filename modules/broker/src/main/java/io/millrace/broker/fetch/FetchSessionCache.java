@@ -1,6 +1,7 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.request.SessionLimits;
+import io.millrace.request.SessionMemory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
@@ -20,13 +21,15 @@ final class FetchSessionCache {
 
     private final int maxSessions;
     private final int maxPartitions;
+    private final SessionMemory memory;
     private final Random random;
     private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>();
     private int partitions;
 
-    FetchSessionCache(int maxSessions, int maxPartitions, Random random) {
+    FetchSessionCache(int maxSessions, int maxPartitions, SessionMemory memory, Random random) {
         this.maxSessions = maxSessions;
         this.maxPartitions = maxPartitions;
+        this.memory = memory;
         this.random = random;
     }
 
@@ -37,7 +40,12 @@ final class FetchSessionCache {
 
     void remove(int id) {
         var removed = sessions.remove(id);
-        if (removed != null) partitions -= removed.weight();
+        if (removed != null) resize(-removed.weight());
+    }
+
+    private void resize(int addedPartitions) {
+        partitions += addedPartitions;
+        memory.onResized(addedPartitions);
     }
 
     /// Creates a session with the partitions of the request. Null if the cache is full and nothing can be evicted.
@@ -52,7 +60,7 @@ final class FetchSessionCache {
         if (session.weight() > maxPartitions) return null;
         if (!evictForSession(session.size(), nowNs) || !evictForPartitions(session.weight(), nowNs)) return null;
         sessions.put(id, session);
-        partitions += session.weight();
+        resize(session.weight());
         return session;
     }
 
@@ -60,12 +68,13 @@ final class FetchSessionCache {
     /// the session has been removed.
     boolean update(FetchSession session, FetchRequestData request, long nowNs) {
         session.startFetch(nowNs);
-        partitions -= session.weight();
+        int before = session.weight();
         session.update(request);
-        partitions += session.weight();
-        if (session.weight() <= maxPartitions && evictForPartitions(0, nowNs)) return true;
-        remove(session.id());
-        return false;
+        int added = session.weight() - before;
+        boolean fits = session.weight() <= maxPartitions && evictForPartitions(added, nowNs);
+        resize(added);
+        if (!fits) remove(session.id());
+        return fits;
     }
 
     /// The number of partitions in all sessions.
@@ -83,7 +92,7 @@ final class FetchSessionCache {
     }
 
     private boolean evictForPartitions(int size, long nowNs) {
-        while (size > maxPartitions - partitions) {
+        while (size > maxPartitions - partitions || !memory.admits(size)) {
             var stale = findUnused(nowNs);
             if (stale == null) return false;
             remove(stale.id());

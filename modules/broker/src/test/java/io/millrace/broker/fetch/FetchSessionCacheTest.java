@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.HeapSize;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.SessionMemory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -22,7 +24,8 @@ import org.junit.jupiter.api.Test;
 /// A cache with a limit of three sessions and ten partitions.
 class FetchSessionCacheTest {
 
-    private final FetchSessionCache sessions = new FetchSessionCache(3, 10, new Random(1));
+    private final FetchSessionCache sessions =
+            new FetchSessionCache(3, 10, new SessionMemory(SharedHeap.UNLIMITED), new Random(1));
 
     /// A request for `count` partitions, starting with partition `first`.
     private static FetchRequestData wants(int first, int count) {
@@ -56,6 +59,17 @@ class FetchSessionCacheTest {
         assertNull(sessions.get(second.id()));
         assertNotNull(sessions.get(first.id()));
         assertEquals(5, sessions.partitions());
+    }
+
+    @Test
+    void sessionsCountInTheSharedHeapAndOnlyThoseThatGrowEndAtItsLimit() {
+        var heap = new SharedHeap(10 * SessionLimits.SESSION_BYTES_PER_PARTITION);
+        var cache = new FetchSessionCache(100, 1_000, new SessionMemory(heap), new Random(1));
+        var session = Objects.requireNonNull(cache.open(wants(0, 6), true, 0));
+        assertNull(cache.open(wants(0, 6), true, 0));
+        assertTrue(cache.update(session, wants(0, 6), 0));
+        assertFalse(cache.update(session, wants(6, 3), 0));
+        assertNotNull(cache.open(wants(0, 7), true, 0));
     }
 
     @Test
@@ -113,7 +127,7 @@ class FetchSessionCacheTest {
 
     @Test
     void sessionsTakeNoMoreThanTheirBudgetCounts() {
-        var cache = new FetchSessionCache(100, 1_000, new Random(1));
+        var cache = new FetchSessionCache(100, 1_000, new SessionMemory(SharedHeap.UNLIMITED), new Random(1));
         for (int i = 0; i < 100; i++) {
             var session = Objects.requireNonNull(cache.open(wants(0, 2), true, 0));
             assertTrue(cache.update(session, wants(0, 2), seconds(1)));

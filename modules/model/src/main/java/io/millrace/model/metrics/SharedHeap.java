@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 /// The limit for the partitions of a node and the state of its clients together. Their budgets add up to more than
 /// the heap, because few nodes need all of them. Any thread may use it.
 ///
+/// A dormant replica counts as little as it takes, and may have to wait for memory when it wakes.
+///
 /// At this limit every budget counts as full. A kind of state that takes very little is exempt, so that abandoned
 /// state of one kind does not lock out all clients.
 public final class SharedHeap {
@@ -38,20 +40,34 @@ public final class SharedHeap {
 
     /// Whether a kind of state that takes `usedBytes` may grow by `addedBytes`.
     public boolean admits(long usedBytes, long addedBytes) {
-        return heapBytes == 0 || usedBytes + addedBytes < heapBytes / EXEMPT_DIVISOR || usedPercent(addedBytes) < 100;
+        return usedBytes + addedBytes < heapBytes / EXEMPT_DIVISOR || !isFullWith(addedBytes);
+    }
+
+    /// Whether the limit would be reached with so many more bytes.
+    public boolean isFullWith(long addedBytes) {
+        return addedBytes >= freeBytes();
     }
 
     /// How full a budget counts as that is itself used to `ownPercent`: at least 100 while the shared limit is
     /// reached.
     public long usedPercent(ClientState kind, long ownPercent) {
         if (heapBytes == 0 || admits(kind.budgetBytes(heapBytes) / 100 * ownPercent, 0)) return ownPercent;
-        return Math.max(ownPercent, usedPercent(0));
+        return Math.max(ownPercent, usedBytes() * 100 / limitBytes());
     }
 
-    private long usedPercent(long addedBytes) {
-        long bytes = addedBytes;
+    /// What is left below the limit; negative above it.
+    public long freeBytes() {
+        return heapBytes == 0 ? Long.MAX_VALUE : limitBytes() - usedBytes();
+    }
+
+    private long limitBytes() {
+        return heapBytes * MAX_HEAP_PERCENT / 100;
+    }
+
+    private long usedBytes() {
+        long bytes = 0;
         for (var user : users) bytes += user.getAsLong();
-        return bytes * 100 / (heapBytes * MAX_HEAP_PERCENT / 100);
+        return bytes;
     }
 
     /// The whole heap; 0 for no limit.

@@ -127,7 +127,7 @@ public record BrokerRuntime(
         var shards = PartitionTasks.createShards(loops, context);
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
         var heap = context.metrics().sharedHeap();
-        heap.track(() -> PartitionHeapCheck.sharedBytes(quorum.image(), context.nodeId(), heap));
+        heap.track(() -> PartitionHeapCheck.sharedBytes(quorum.image(), shards));
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
         shards.setExtensions(List.of(PartitionViews.factory(context, shards), delays.extensionFactory()));

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.replica.Shard;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.SessionMemory;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.wire.LeaseField.Lease;
 import java.util.List;
@@ -31,9 +32,10 @@ public final class ShareRequests {
         this.deliveries = deliveries;
         int loops = deliveries.shards().all().size();
         var ofLoop = new SessionLimits(Math.ceilDiv(limits.sessions(), loops), limits.partitions() / loops);
+        var memory = new SessionMemory(deliveries.shards().all().getFirst().sharedHeap());
         var lastSessionId = new AtomicLong();
         this.sessionsByLoop = IntStream.range(0, loops)
-                .mapToObj(_ -> new ShareSessions(deliveries, ofLoop, lastSessionId))
+                .mapToObj(_ -> new ShareSessions(deliveries, ofLoop, memory, lastSessionId))
                 .toList();
     }
 

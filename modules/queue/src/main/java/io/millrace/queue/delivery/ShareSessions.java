@@ -4,6 +4,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.net.Connection;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.SessionMemory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class ShareSessions {
 
     private final ShareDeliveries deliveries;
     private final SessionLimits limits;
+    private final SessionMemory memory;
 
     /// Shared by all event loops: a member that reconnects may get to another loop, and its new session needs a larger
     /// id nevertheless.
@@ -42,9 +44,10 @@ final class ShareSessions {
 
     /// @param limits of this loop
     /// @param lastId the id of the newest session on this node
-    ShareSessions(ShareDeliveries deliveries, SessionLimits limits, AtomicLong lastId) {
+    ShareSessions(ShareDeliveries deliveries, SessionLimits limits, SessionMemory memory, AtomicLong lastId) {
         this.deliveries = deliveries;
         this.limits = limits;
+        this.memory = memory;
         this.lastId = lastId;
     }
 
@@ -56,7 +59,7 @@ final class ShareSessions {
         var session = entry == null ? null : entry.session();
         if (epoch == INITIAL_EPOCH) {
             if (session == null) return start(context, key);
-            partitionCount -= session.size();
+            resize(-session.size());
             session.restart();
             return new Result.Active(session);
         }
@@ -79,20 +82,25 @@ final class ShareSessions {
     /// Applies the changes of a request to the partitions of its session. False if there are too many in all
     /// sessions now: then this one has to end.
     boolean update(ShareSession session, ShareFetchRequestData request) {
-        partitionCount -= session.size();
+        int before = session.size();
         try {
             for (var topic : request.topics()) {
                 for (var partition : topic.partitions()) {
                     session.add(new PartitionId(topic.topicId(), partition.partitionIndex()));
-                    if (partitionCount + session.size() > limits.partitions()) return false;
+                    if (partitionCount + session.size() - before > limits.partitions()) return false;
                 }
             }
             // the client also names partitions here that it only acknowledges
             for (var topic : request.forgottenTopicsData()) forget(session, topic.topicId(), topic.partitions());
-            return true;
+            return memory.admits(session.size() - before);
         } finally {
-            partitionCount += session.size();
+            resize(session.size() - before);
         }
+    }
+
+    private void resize(int addedPartitions) {
+        partitionCount += addedPartitions;
+        memory.onResized(addedPartitions);
     }
 
     private void forget(ShareSession session, Uuid topic, List<Integer> indexes) {
@@ -115,7 +123,7 @@ final class ShareSessions {
         var entry = sessions.remove(key);
         if (entry == null) return;
         var session = entry.session();
-        partitionCount -= session.size();
+        resize(-session.size());
         session.end();
         deliveries.endSession(session.id(), hasClosed);
     }

@@ -54,6 +54,11 @@ public final class QuotaUsage {
         return 100L * size() / MAX_SHARERS;
     }
 
+    /// The heap of all entries.
+    public long usedBytes() {
+        return (long) size() * ENTRY_BYTES;
+    }
+
     int size() {
         return usedUntilNs.size();
     }

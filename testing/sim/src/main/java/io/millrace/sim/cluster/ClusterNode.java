@@ -21,6 +21,7 @@ import io.millrace.model.LoggerLevels;
 import io.millrace.model.NodeRoles;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.metrics.SharedHeap;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;
 import io.millrace.node.partition.BrokerRuntime;
@@ -81,6 +82,7 @@ final class ClusterNode {
     private SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
     private boolean mayDiverge;
+    private long heapBytes;
     private NodeRoles roles = NodeRoles.COMBINED;
     private ClusterLevel maxLevel = ClusterLevel.NEWEST;
     private @Nullable RunningProcess runningProcess;
@@ -118,6 +120,11 @@ final class ClusterNode {
     /// The highest feature level that its next processes claim to support.
     void setMaxLevel(ClusterLevel maxLevel) {
         this.maxLevel = maxLevel;
+    }
+
+    /// The heap that partitions and clients share in its next processes; 0 for no limit.
+    void setHeapBytes(long heapBytes) {
+        this.heapBytes = heapBytes;
     }
 
     SimVoterStorage voterStorage() {
@@ -346,7 +353,7 @@ final class ClusterNode {
                             new KafkaBatchFilter(reader),
                             new RecordScannerPool(KafkaBatchDecompressor::new)),
                     host.clock(),
-                    Metrics.NONE,
+                    new HeapOnlyMetrics(new SharedHeap(heapBytes)),
                     configs::topicValues,
                     configs::serverValues,
                     new ClusterPeers(
