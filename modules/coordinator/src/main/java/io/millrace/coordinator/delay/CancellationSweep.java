@@ -5,20 +5,28 @@ import io.millrace.coordinator.delay.DelayLogEntry.Swept;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a schedule forget cancellations: reads the log before them, and writes which records they have cancelled.
-/// The records that go on waiting are not written again.
+/// The records that go on waiting are not written again, and parts are not read again if their
+/// [KeyFingerprints] rule out all cancelled keys.
 ///
 /// Every record that an earlier cancellation applies to has a [Discarded] entry before the [Swept] entry. So a
 /// leader that replays the log forgets the same cancellations, and needs no more memory than its predecessor.
 final class CancellationSweep {
 
     private static final long IDLE = -1;
+    private static final int[] NO_KEYS = {};
+
+    /// After so many skipped parts the next part is read anyway, so that the loop serves requests in between.
+    private static final int MAX_SKIPPED = 64;
 
     private final ChunkIndex chunks;
     private final TargetPartitions targets;
+    private final KeyFingerprints waitingKeys;
     private final int cancellationsPerSweep;
 
     /// In the order in which they have to be written. [#take] empties it in each round of the schedule.
@@ -40,9 +48,14 @@ final class CancellationSweep {
     /// The [bits][TargetPartition#bit] of the partitions that had cancellations when the running sweep began.
     private long targetBits;
 
+    /// The sorted fingerprints of the keys that were cancelled then.
+    private int[] cancelledKeys = NO_KEYS;
+
     private @Nullable LogChunk reading;
 
-    CancellationSweep(ChunkIndex chunks, TargetPartitions targets, int cancellationsPerSweep) {
+    CancellationSweep(
+            ChunkIndex chunks, TargetPartitions targets, KeyFingerprints waitingKeys, int cancellationsPerSweep) {
+        this.waitingKeys = waitingKeys;
         this.chunks = chunks;
         this.targets = targets;
         this.cancellationsPerSweep = cancellationsPerSweep;
@@ -53,8 +66,9 @@ final class CancellationSweep {
     OffsetRange next(long nowMs) {
         if (end == IDLE && unswept > cancellationsPerSweep) begin();
         if (end == IDLE || reading != null || isFinished) return null;
-        var chunk = chunks.firstWaitingIn(new OffsetRange(position, end), targetBits);
+        var chunk = skipToCandidate();
         if (chunk == null) {
+            cancelledKeys = NO_KEYS;
             isFinished = true;
             unwritten.add(new Swept(end));
             return null;
@@ -64,11 +78,21 @@ final class CancellationSweep {
         return new OffsetRange(chunk.first, chunk.end);
     }
 
+    private @Nullable LogChunk skipToCandidate() {
+        for (int skipped = 0; ; skipped++) {
+            var chunk = chunks.firstWaitingIn(new OffsetRange(position, end), targetBits);
+            if (chunk == null || skipped == MAX_SKIPPED || waitingKeys.mayContainAny(chunk, cancelledKeys))
+                return chunk;
+            position = chunk.first + 1;
+        }
+    }
+
     private void begin() {
         end = chunks.end();
         position = 0;
         isFinished = false;
         targetBits = targets.bitsWithCancellations();
+        cancelledKeys = targets.cancelledFingerprints();
         unswept = 0;
     }
 
@@ -78,9 +102,18 @@ final class CancellationSweep {
     void onRead(List<LogRecord> part) {
         if (reading == null) throw new IllegalStateException("no part is being read");
         var sequence = new EntrySequence();
-        for (var record : part)
-            if (sequence.next(record) == null && reading.isWaiting(record.offset()))
+        var fingerprints = IntStream.builder();
+        for (var record : part) {
+            var key = record.key();
+            if (sequence.next(record) != null || key == null || !reading.isWaiting(record.offset())) continue;
+            int fingerprint = KeyHash.of(key).fingerprint();
+            fingerprints.add(fingerprint);
+            if (Arrays.binarySearch(cancelledKeys, fingerprint) >= 0)
                 discardIfCancelled(targets.get(sequence.stored().target()), record);
+        }
+        if (!part.isEmpty())
+            waitingKeys.put(
+                    reading, part.getLast().offset() + 1, fingerprints.build().toArray());
         position = reading.first + 1;
         reading.onRead();
         reading = null;

@@ -15,6 +15,12 @@ final class ChunkIndex {
     /// what is read again stays small.
     private static final long MIN_CHUNK_BYTES = 32 << 10;
 
+    /// While there are fewer parts than this, a part also ends after [#CHUNK_MS]. Only whole parts are deleted, and
+    /// a trickle of records takes months to fill a part.
+    private static final int MAX_SHORT_CHUNKS = 16;
+
+    private static final long CHUNK_MS = 60_000;
+
     /// What the log stores of a record besides its contents.
     private static final int RECORD_BYTES = 10;
 
@@ -47,6 +53,8 @@ final class ChunkIndex {
     /// The last part, to which entries are added; null if a new one has to begin.
     private @Nullable LogChunk open;
 
+    private long openedMs;
+
     /// The first time at which a record is due that is not loaded, or earlier.
     private long nextDueMs = LogChunk.NEVER;
 
@@ -63,10 +71,11 @@ final class ChunkIndex {
     /// @param isEntryStart whether a new part may begin with it
     void add(LogRecord record, boolean isEntryStart, long nowMs) {
         var chunk = open;
-        if (chunk == null || (isEntryStart && chunk.sizeBytes >= CHUNK_BYTES)) {
+        if (chunk == null || (isEntryStart && isComplete(chunk, nowMs))) {
             chunk = new LogChunk(record.offset());
             chunks.put(chunk.first, chunk);
             open = chunk;
+            openedMs = nowMs;
         }
         chunk.end = record.offset() + 1;
         chunk.sizeBytes += record.sizeBytes() + RECORD_BYTES;
@@ -77,6 +86,10 @@ final class ChunkIndex {
         }
         chunk.activeMs = activeMs;
         end = chunk.end;
+    }
+
+    private boolean isComplete(LogChunk last, long nowMs) {
+        return last.sizeBytes >= CHUNK_BYTES || (chunks.size() < MAX_SHORT_CHUNKS && nowMs - openedMs >= CHUNK_MS);
     }
 
     private @Nullable LogChunk chunkOf(long offset) {

@@ -60,6 +60,7 @@ public final class DelaySchedule {
     private final EntrySequence entries = new EntrySequence();
     private final ChunkIndex chunks = new ChunkIndex();
     private final TargetPartitions targets = new TargetPartitions();
+    private final KeyFingerprints waitingKeys;
     private final CancellationSweep sweep;
     private final WaitingRecords waiting;
     private final LoadedRecords loaded;
@@ -78,7 +79,8 @@ public final class DelaySchedule {
     }
 
     DelaySchedule(long logId, DueRecordMemory memory, int cancellationsPerSweep) {
-        this.sweep = new CancellationSweep(chunks, targets, cancellationsPerSweep);
+        this.waitingKeys = new KeyFingerprints(memory);
+        this.sweep = new CancellationSweep(chunks, targets, waitingKeys, cancellationsPerSweep);
         this.waiting = new WaitingRecords(chunks, targets, sweep);
         this.loaded = new LoadedRecords(memory);
         this.deliveries = new DueBatches(logId, loaded);
@@ -87,6 +89,7 @@ public final class DelaySchedule {
     /// Gives back the [DueRecordMemory]. Nothing may be called afterwards.
     public void close() {
         loaded.close();
+        waitingKeys.remove(0, Long.MAX_VALUE);
     }
 
     /// Applies the next committed record of the log.
@@ -344,7 +347,9 @@ public final class DelaySchedule {
 
     /// Everything before this offset can be deleted from the log. Also gives back memory.
     public long deletableEnd(long nowMs) {
-        targets.forgetOld(chunks.firstWaitingOffset(), nowMs);
+        long firstWaiting = chunks.firstWaitingOffset();
+        targets.forgetOld(firstWaiting, nowMs);
+        waitingKeys.remove(0, firstWaiting);
         return discards.isEmpty() ? chunks.removeDone(deliveries.firstNeededOffset(), nowMs) : 0;
     }
 

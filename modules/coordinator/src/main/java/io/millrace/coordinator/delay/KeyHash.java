@@ -13,4 +13,9 @@ record KeyHash(long first, long second) {
         var hash = ByteBuffer.wrap(digest.digest());
         return new KeyHash(hash.getLong(), hash.getLong());
     }
+
+    /// 32 bits of the hash. Different keys can have the same fingerprint.
+    int fingerprint() {
+        return (int) first;
+    }
 }

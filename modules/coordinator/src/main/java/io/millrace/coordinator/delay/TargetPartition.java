@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.stream.IntStream;
 
 /// A partition to which delayed records are delivered: those that are due soon, and what decides whether records
 /// are delivered at all.
@@ -135,6 +136,10 @@ final class TargetPartition {
         return key != null
                 && !cancellations.isEmpty()
                 && cancellations.getOrDefault(KeyHash.of(key), -1L) > originalOffset;
+    }
+
+    IntStream cancelledFingerprints() {
+        return cancellations.keySet().stream().mapToInt(KeyHash::fingerprint);
     }
 
     int cancellations() {

@@ -33,6 +33,14 @@ final class TargetPartitions {
         return bits;
     }
 
+    /// The sorted [fingerprints][KeyHash#fingerprint] of the cancelled keys.
+    int[] cancelledFingerprints() {
+        return targets.values().stream()
+                .flatMapToInt(TargetPartition::cancelledFingerprints)
+                .sorted()
+                .toArray();
+    }
+
     void forgetCancellationsBefore(long end) {
         for (var target : targets.values()) target.forgetCancellationsBefore(end);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
@@ -61,6 +62,26 @@ class CancellationSweepTest extends DelayLogTest {
         assertEquals(4_000, schedule.waiting());
         HeapSize.assertAtMost(1 << 20, HeapSize.of(schedule), schedule);
         assertEquals(4_000, offsets(deliver(DUE_MS)).size());
+    }
+
+    @Test
+    void aLaterSweepSkipsMostPartsWithoutCancelledKeys() {
+        replay();
+        storeKeys(30_000);
+        long before = HeapSize.of(schedule);
+        write(30_000, 51_000, CancellationSweepTest::cancellation);
+        sweep();
+        HeapSize.assertAtMost(4 * 30_000 + 110 * KeyFingerprints.CHUNK_BYTES, HeapSize.of(schedule) - before, schedule);
+
+        write(29_000, 50_000, CancellationSweepTest::cancellation);
+        write(7, 8, CancellationSweepTest::cancellation);
+        int reads = 0;
+        for (var range = schedule.nextToSweep(NOW); range != null; range = schedule.nextToSweep(NOW), reads++)
+            schedule.onSwept(read(range));
+        sweep();
+
+        assertTrue(reads <= 10, reads + " of 100 parts were read");
+        assertEquals(28_999, offsets(deliver(DUE_MS)).size());
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.millrace.coordinator.delay.DelayLogEntry.ReplacedRecord;
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
+import io.millrace.model.HeapSize;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.record.LogRecord;
@@ -337,6 +338,32 @@ class DelayScheduleTest extends DelayLogTest {
         write(new Confirmed(List.of()), List.of(), NOW + ChunkIndex.KEPT_MS);
         replay();
         assertEquals(second, schedule.deletableEnd(NOW));
+    }
+
+    @Test
+    void aBurstIsDeliveredInLittleMemoryWhileTheHeapIsFull() {
+        var memory = new DueRecordMemory(128 << 20, () -> 0);
+        memory.adjustLimit();
+        schedule = new DelaySchedule(7, memory);
+        schedule.onReplayed();
+        var due = new long[100];
+        Arrays.fill(due, NOW + 1);
+        for (int i = 0; i < 60; i++) store(due);
+        HeapSize.assertAtMost(2_200_000, HeapSize.of(schedule), schedule);
+        assertEquals(6_000, offsets(deliver(NOW + 1)).size());
+    }
+
+    @Test
+    void aTrickleIsDeletedLongBeforeItFillsAChunk() {
+        replay();
+        for (long nowMs = NOW; nowMs < NOW + 50 * ChunkIndex.KEPT_MS; nowMs += ChunkIndex.KEPT_MS) {
+            long first = log.size();
+            var source = new SourceBatch(nowMs, (short) 0, 0, false, 0);
+            write(new Stored(ORDERS, 1, source, 1, List.of()), List.of(LogRecord.of(nowMs, null, null)), nowMs);
+            assertEquals(1, offsets(deliver(nowMs)).size());
+            write(assertNotNullEntry(schedule.takeConfirmations()), List.of(), nowMs);
+            assertEquals(first, schedule.deletableEnd(nowMs));
+        }
     }
 
     @Test

@@ -56,6 +56,7 @@ final class DelayQueue {
     private final DueBatchSender sender;
     private final Clock clock;
     private final Runnable onClosed;
+    private final DueRecordMemory memory;
     private final DelaySchedule schedule;
     private final OptionalInt leaderEpoch;
     private final Runnable partitionListener = this::onPartitionChange;
@@ -103,7 +104,8 @@ final class DelayQueue {
         long logId = topic.getMostSignificantBits()
                 ^ topic.getLeastSignificantBits()
                 ^ ((long) partition.id().index() << 48);
-        this.schedule = new DelaySchedule(logId, dependencies.memory());
+        this.memory = dependencies.memory();
+        this.schedule = new DelaySchedule(logId, memory);
         this.queries = new DelayQueueQueries(schedule, log, clock);
         this.leaderEpoch = partition.leaderEpoch();
         this.nextOffset = partition.logStartOffset();
@@ -313,6 +315,7 @@ final class DelayQueue {
 
     private void cleanUp(long nowMs) {
         nextCleanupMs = nowMs + CLEANUP_MS;
+        memory.adjustLimit();
         var confirmed = schedule.takeConfirmations();
         if (confirmed != null) log.append(confirmed);
         schedule.endDeleted((target, index) -> writer.isDeleted(shard, target, index))

@@ -25,7 +25,7 @@ final class DelayQueues {
     /// A queue ends when its log fails. Then the partition is opened again, perhaps without new metadata.
     private static final long RESTART_DELAY_NS = 500_000_000;
 
-    /// The heap for records that are due soon, on all event loops together. The smallest heap of a node has 256 MiB.
+    /// The heap for records that are due soon, on all event loops together, if so much is free.
     private static final long DUE_RECORDS_BYTES = 128 << 20;
 
     private static final long MIN_DUE_RECORDS_BYTES = 8 << 20;
@@ -48,10 +48,11 @@ final class DelayQueues {
         this.shards = shards;
         this.context = context;
         var reader = new RecordRangeReader(context.codecs().reader(), new ColdReads(FileTaskRunner.of(context)));
-        long memoryBytes =
-                Math.max(MIN_DUE_RECORDS_BYTES, DUE_RECORDS_BYTES / shards.all().size());
-        this.dependencies =
-                new DelayQueue.Dependencies(shard, reader, writer, new DueRecordMemory(memoryBytes), context.clock());
+        int loops = shards.all().size();
+        var memory = new DueRecordMemory(
+                Math.max(MIN_DUE_RECORDS_BYTES, DUE_RECORDS_BYTES / loops),
+                () -> shard.sharedHeap().freeBytes() / loops);
+        this.dependencies = new DelayQueue.Dependencies(shard, reader, writer, memory, context.clock());
     }
 
     /// Those that run. Can be called by any thread.
