@@ -75,6 +75,11 @@ final class PartitionLag {
 
     private long timestampMs = NO_TIMESTAMP;
 
+    /// The records before this offset existed at `seenMs`. That bounds their age where no timestamp can be read.
+    private long seenEnd;
+
+    private long seenMs;
+
     PartitionLag(Key key, Metrics metrics) {
         this.key = key;
         this.retention = new RetentionGauges(metrics, key);
@@ -126,7 +131,10 @@ final class PartitionLag {
 
     /// Chooses the partition in which the age of a sum is looked up.
     void takeAgeFrom(PartitionId source) {
-        if (!source.topicId().equals(topicId) || source.index() != partition) timestampOffset = NO_OFFSET;
+        if (!source.topicId().equals(topicId) || source.index() != partition) {
+            timestampOffset = NO_OFFSET;
+            seenEnd = 0;
+        }
         topicId = source.topicId();
         partition = source.index();
     }
@@ -152,13 +160,24 @@ final class PartitionLag {
     }
 
     /// Updates the lag in seconds. Until the timestamp of a new first record is known, the age of the previous one
-    /// keeps growing.
+    /// keeps growing. Before the first lookup has succeeded, the lag is the time that records were seen waiting.
     void updateSeconds(long nowMs) {
         if (measurement.records() == 0) {
             timestampMs = NO_TIMESTAMP;
             timestampOffset = NO_OFFSET;
         }
-        seconds.set(timestampMs == NO_TIMESTAMP ? 0 : Math.max(0, (nowMs - timestampMs) / 1000));
+        long end = measurement.log().end();
+        if (measurement.firstUncommitted() >= seenEnd || end < seenEnd) {
+            seenEnd = end;
+            seenMs = nowMs;
+        }
+        seconds.set(Math.max(0, ageMs(nowMs) / 1000));
+    }
+
+    private long ageMs(long nowMs) {
+        if (timestampMs != NO_TIMESTAMP) return nowMs - timestampMs;
+        boolean awaitsFirstLookup = measurement.records() > 0 && timestampOffset == NO_OFFSET;
+        return awaitsFirstLookup ? nowMs - seenMs : 0;
     }
 
     /// Whether the start of the log changes how many records the group has lost.
@@ -170,6 +189,6 @@ final class PartitionLag {
     /// Called after [#updateSeconds].
     void updateRetention(LogConfig config, long nowMs) {
         retention.setDeleted(deleted.count(committedOffset));
-        retention.setUsage(measurement, TimeUnit.SECONDS.toMillis(seconds.get()), config, nowMs);
+        retention.setUsage(measurement, Math.max(TimeUnit.SECONDS.toMillis(seconds.get()), nowMs - seenMs), config);
     }
 }

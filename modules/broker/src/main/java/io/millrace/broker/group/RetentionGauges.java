@@ -30,11 +30,6 @@ final class RetentionGauges {
     private final PartitionLag.Key key;
     private final Map<Figure, AtomicLong> values = new EnumMap<>(Figure.class);
 
-    /// The records before this offset existed at `seenMs`. That bounds their age where no timestamp can be read.
-    private long seenEnd;
-
-    private long seenMs;
-
     RetentionGauges(Metrics metrics, PartitionLag.Key key) {
         this.metrics = metrics;
         this.key = key;
@@ -46,12 +41,8 @@ final class RetentionGauges {
 
     /// Takes all records of the log to be of the same size.
     ///
-    /// @param ageMs of the first uncommitted record; 0 if it is unknown
-    void setUsage(PartitionLag.Measurement lag, long ageMs, LogConfig config, long nowMs) {
-        if (lag.firstUncommitted() >= seenEnd || lag.log().end() < seenEnd) {
-            seenEnd = lag.log().end();
-            seenMs = nowMs;
-        }
+    /// @param ageMs of the first uncommitted record, or a lower bound
+    void setUsage(PartitionLag.Measurement lag, long ageMs, LogConfig config) {
         if (lag.records() == 0 || !config.deletesOldSegments()) {
             set(Figure.USED, 0);
             return;
@@ -61,9 +52,7 @@ final class RetentionGauges {
                 / lag.log().count();
         set(
                 Figure.USED,
-                Math.max(
-                        percent(Math.max(ageMs, nowMs - seenMs), config.retentionMs()),
-                        percent((long) bytes, config.retentionBytes())));
+                Math.max(percent(ageMs, config.retentionMs()), percent((long) bytes, config.retentionBytes())));
     }
 
     /// @param limit negative for none

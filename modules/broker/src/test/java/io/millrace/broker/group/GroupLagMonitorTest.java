@@ -274,6 +274,23 @@ class GroupLagMonitorTest extends LagMonitorFixture {
     }
 
     @Test
+    void untilATimestampIsReadTheLagIsTheTimeThatRecordsWereSeenWaiting() {
+        fixture.createOrders(1);
+        fixture.append(0, 10, 10);
+        fixture.clock.advance(5_000);
+        commit("g", 0, 0);
+        fixture.files.isFull = true;
+        runRound();
+        fixture.clock.advance(400_000);
+        commit("g", 0, 1);
+        runRound();
+        assertEquals(400, seconds("g", 0));
+        fixture.files.isFull = false;
+        runRound();
+        assertEquals(405, seconds("g", 0));
+    }
+
+    @Test
     void gaugesAreRemovedWithTheCommittedOffset() {
         fixture.createOrders(1);
         commit("g", 0, 0);
