@@ -389,18 +389,8 @@ public final class LogReader {
         }
     }
 
-    /// A lookup of the first record whose timestamp is `timestampMs` or later, among those before `endOffset`.
-    public TimeLookup firstAtOrAfter(long timestampMs, long endOffset, RecordReader reader) {
-        return byTime(Math.min(timestampMs, TimeLookup.MAX_TIMESTAMP - 1), 0, endOffset, reader);
-    }
-
-    /// A lookup of the record with the largest timestamp among those before `endOffset`; if several have it, of
-    /// the first.
-    public TimeLookup maxTimestamp(long endOffset, RecordReader reader) {
-        return byTime(TimeLookup.MAX_TIMESTAMP, 0, endOffset, reader);
-    }
-
-    /// Either lookup, among the records from `fromOffset` on.
+    /// A lookup of the first record between two offsets whose timestamp is `timestampMs` or later. With
+    /// [TimeLookup#MAX_TIMESTAMP], of the first record with the largest timestamp.
     public TimeLookup byTime(long timestampMs, long fromOffset, long endOffset, RecordReader reader) {
         long first = Math.max(fromOffset, log.startOffset());
         var offsets = new OffsetRange(first, Math.max(first, Math.min(endOffset, log.writtenEnd())));

@@ -3,6 +3,7 @@ package io.millrace.log;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
@@ -72,9 +73,11 @@ class AnyBytesTest {
                 log.reader()
                         .readBlocking(offset, Long.MAX_VALUE, 1000, true)
                         .ifPresent(slice -> slice.fileSlice().release());
-                log.reader().maxTimestamp(Long.MAX_VALUE, (_, _) -> {}).find();
                 log.reader()
-                        .firstAtOrAfter(random.nextInt(40), Long.MAX_VALUE, (_, _) -> {})
+                        .byTime(TimeLookup.MAX_TIMESTAMP, 0, Long.MAX_VALUE, (_, _) -> {})
+                        .find();
+                log.reader()
+                        .byTime(random.nextInt(40), 0, Long.MAX_VALUE, (_, _) -> {})
                         .find();
             }
             log.close();

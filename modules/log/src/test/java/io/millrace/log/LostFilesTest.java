@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.index.DamagedIndexException;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Seeds;
 import io.millrace.model.record.RecordBatch;
@@ -196,9 +197,11 @@ class LostFilesTest {
         seen.add(ByteBuffer.wrap(LogFixture.readAll(log, log.startOffset(), Long.MAX_VALUE, 1 << 20)));
         seen.add(ReadCommittedResult.abortedIn(log));
         var reader = new UncompressedRecordReader();
-        seen.add(log.reader().maxTimestamp(Long.MAX_VALUE, reader).find());
+        seen.add(log.reader()
+                .byTime(TimeLookup.MAX_TIMESTAMP, 0, Long.MAX_VALUE, reader)
+                .find());
         for (int timeMs = 0; timeMs <= MAX_TIME_MS; timeMs += 3)
-            seen.add(log.reader().firstAtOrAfter(timeMs, Long.MAX_VALUE, reader).find());
+            seen.add(log.reader().byTime(timeMs, 0, Long.MAX_VALUE, reader).find());
         return seen;
     }
 

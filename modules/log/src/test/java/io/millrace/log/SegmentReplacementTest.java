@@ -392,7 +392,7 @@ class SegmentReplacementTest {
                 .readBlocking(0, 10, 10_000, true)
                 .orElseThrow()
                 .fileSlice();
-        var lookup = log.rig.log().reader().firstAtOrAfter(0, 10, CompactionFixture.READER);
+        var lookup = log.rig.log().reader().byTime(0, 0, 10, CompactionFixture.READER);
         var done = new AtomicReference<CleaningResult>();
         log.begin(Long.MAX_VALUE, CompactionFixture.LIMITS, done);
         while (!log.rig.disk.exists(log.rig.file(0, ".log.deleted"))) log.rig.work.runDelayed();
@@ -431,12 +431,12 @@ class SegmentReplacementTest {
             var slice = log.rig.log().reader().readBlocking(offset, 50, 1, true).orElseThrow();
             assertEquals(Math.max(45, offset), slice.firstOffset());
             slice.fileSlice().release();
-            var found = find(log.rig.log().reader().firstAtOrAfter(1000 + offset, 50, CompactionFixture.READER));
+            var found = find(log.rig.log().reader().byTime(1000 + offset, 0, 50, CompactionFixture.READER));
             assertEquals(Math.max(45, offset), found.orElseThrow().offset());
         }
         assertEquals(
                 49,
-                find(log.rig.log().reader().maxTimestamp(50, CompactionFixture.READER))
+                find(log.rig.log().reader().byTime(TimeLookup.MAX_TIMESTAMP, 0, 50, CompactionFixture.READER))
                         .orElseThrow()
                         .offset());
         log.rig.close();
@@ -445,7 +445,7 @@ class SegmentReplacementTest {
         assertEquals(5, log.records().size());
         assertEquals(
                 47,
-                find(log.rig.log().reader().firstAtOrAfter(1047, 50, CompactionFixture.READER))
+                find(log.rig.log().reader().byTime(1047, 0, 50, CompactionFixture.READER))
                         .orElseThrow()
                         .offset());
     }

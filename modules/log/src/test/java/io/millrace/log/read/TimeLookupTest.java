@@ -63,15 +63,13 @@ class TimeLookupTest {
                     .filter(r -> r.offset >= start && r.offset < end && r.timestampMs >= time)
                     .findFirst();
             assertEquals(
-                    first,
-                    find(log.reader().firstAtOrAfter(time, end, new UncompressedRecordReader())),
-                    "from " + time);
+                    first, find(log.reader().byTime(time, 0, end, new UncompressedRecordReader())), "from " + time);
             var newest = written.stream()
                     .filter(r -> r.offset >= start && r.offset < end)
                     .reduce((a, b) -> b.timestampMs > a.timestampMs ? b : a);
             assertEquals(
                     newest,
-                    find(log.reader().maxTimestamp(end, new UncompressedRecordReader())),
+                    find(log.reader().byTime(TimeLookup.MAX_TIMESTAMP, 0, end, new UncompressedRecordReader())),
                     "start " + start + " end " + end);
         }
     }
@@ -86,7 +84,7 @@ class TimeLookupTest {
         rig.close();
         rig.disk.replaceContent(rig.file(0, LogFileNames.TIME_INDEX_SUFFIX), new byte[TimeIndex.ENTRY_BYTES]);
 
-        var lookup = rig.open().reader().firstAtOrAfter(1, Long.MAX_VALUE, new UncompressedRecordReader());
+        var lookup = rig.open().reader().byTime(1, 0, Long.MAX_VALUE, new UncompressedRecordReader());
 
         assertEquals(Optional.of(written.getFirst()), find(lookup));
     }
@@ -106,7 +104,7 @@ class TimeLookupTest {
         var reader = rig.open().reader();
 
         for (int i = 0; i < 20; i++) {
-            var lookup = reader.firstAtOrAfter(100 + i, Long.MAX_VALUE, new UncompressedRecordReader());
+            var lookup = reader.byTime(100 + i, 0, Long.MAX_VALUE, new UncompressedRecordReader());
             assertEquals(Optional.of(new Written(i, 100 + i, 0)), find(lookup));
         }
     }
@@ -139,11 +137,11 @@ class TimeLookupTest {
     void anEmptyLogHasNoTimes() throws IOException, MalformedRecords {
         var log = new LogFixture().open();
         assertTrue(log.reader()
-                .maxTimestamp(Long.MAX_VALUE, new UncompressedRecordReader())
+                .byTime(TimeLookup.MAX_TIMESTAMP, 0, Long.MAX_VALUE, new UncompressedRecordReader())
                 .find()
                 .isEmpty());
         assertTrue(log.reader()
-                .firstAtOrAfter(0, Long.MAX_VALUE, new UncompressedRecordReader())
+                .byTime(0, 0, Long.MAX_VALUE, new UncompressedRecordReader())
                 .find()
                 .isEmpty());
     }
@@ -154,7 +152,7 @@ class TimeLookupTest {
         var log = rig.open();
         for (int i = 0; i < 20; i++) log.append(LogFixture.batch(1, 50, 100 + i), 1);
         log.write();
-        var lookup = log.reader().firstAtOrAfter(100, Long.MAX_VALUE, new UncompressedRecordReader());
+        var lookup = log.reader().byTime(100, 0, Long.MAX_VALUE, new UncompressedRecordReader());
         rig.work.runEverything();
         log.advanceStartOffset(10);
         rig.work.runEverything();

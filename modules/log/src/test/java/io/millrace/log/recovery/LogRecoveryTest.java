@@ -214,7 +214,8 @@ class LogRecoveryTest {
                 assertEquals(offset, slice.firstOffset(), damage);
                 slice.fileSlice().release();
             }
-            var found = log.reader().maxTimestamp(Long.MAX_VALUE, new UncompressedRecordReader());
+            var found =
+                    log.reader().byTime(TimeLookup.MAX_TIMESTAMP, 0, Long.MAX_VALUE, new UncompressedRecordReader());
             assertInstanceOf(TimeLookup.class, found);
         }
     }

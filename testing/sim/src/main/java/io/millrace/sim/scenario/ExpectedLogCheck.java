@@ -159,7 +159,7 @@ final class ExpectedLogCheck {
     private long offsetAt(long timeMs) throws IOException {
         try {
             return log.reader()
-                    .firstAtOrAfter(timeMs, Long.MAX_VALUE, new KafkaRecordReader(1 << 20))
+                    .byTime(timeMs, 0, Long.MAX_VALUE, new KafkaRecordReader(1 << 20))
                     .find()
                     .map(TimeLookup.Result::offset)
                     .orElse(-1L);
