@@ -46,10 +46,9 @@ public final class IdleLog {
     public boolean flushIfIdle(boolean mayOmitDerived) {
         log.reader().releaseUncached();
         if (!log.isUsable() || tail.unwrittenBytes() > 0) return false;
-        components
-                .segments()
-                .active()
-                .trimRecentBatches(components.partitionDir().clock().monotonicNs());
+        var active = components.segments().active();
+        active.trimRecentBatches(components.partitionDir().clock().monotonicNs());
+        active.transactionIndex().shrinkCache();
         log.producers().evict(log.config().producerExpiryMs());
         if (!flushScheduler.isIdle(log.config())) return false;
         tail.closeActiveFile();

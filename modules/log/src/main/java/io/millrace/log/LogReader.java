@@ -118,12 +118,18 @@ public final class LogReader {
             return readActive(segment, file, recentBatch, request, atLeastOneBatch);
         var range = findPrefetched(segment, request);
         if (range != null) return readPrefetched(range, request, atLeastOneBatch);
+        if (recentBatch != null && file != null && isFresh(segment, recentBatch))
+            segment.transactionIndex().onCacheMiss();
         return new LogReadResult.Cold(newLookup(segment, request, recentBatch, false));
     }
 
     /// Whether the read needs no lookup, neither for the records nor for the aborted transactions.
     private boolean isInMemory(Segment segment, BatchPosition first, ReadRequest request) {
-        return segment.isFresh(first, partitionDir.clock().monotonicNs()) && knowsAbortedTransactions(segment, request);
+        return isFresh(segment, first) && knowsAbortedTransactions(segment, request);
+    }
+
+    private boolean isFresh(Segment segment, BatchPosition batch) {
+        return segment.isFresh(batch, partitionDir.clock().monotonicNs());
     }
 
     /// Whether the aborted transactions that this read needs are known in memory. Batch positions are known for

@@ -94,6 +94,29 @@ class AgedLogTest {
         }
     }
 
+    @Test
+    void manyAbortedTransactionsAreCachedWhileAConsumerNeedsThem() throws IOException {
+        var log = rig.open();
+        for (int i = 0; i < 4; i++) abortAndRead(100);
+        opened.clear();
+        abortAndRead(100);
+        assertEquals(List.of(), opened);
+
+        for (int i = 0; i < 4; i++) log.idle().flushIfIdle(true);
+        abortAndRead(9);
+        assertTrue(opened.contains(rig.file(0, LogFileNames.TRANSACTION_INDEX_SUFFIX)), "the cache has shrunk");
+    }
+
+    private void abortAndRead(int transactions) throws IOException {
+        var log = rig.log();
+        long first = log.endOffset();
+        abort(transactions);
+        var slice =
+                log.reader().readStableBlocking(first, log.endOffset(), 1 << 20).orElseThrow();
+        slice.fileSlice().release();
+        assertEquals(transactions, slice.abortedTransactions().size());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSearchByTimeReadsOnlyTheSegmentWithTheRecord(boolean isRestarted) throws IOException, MalformedRecords {

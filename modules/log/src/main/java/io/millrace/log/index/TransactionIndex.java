@@ -23,14 +23,19 @@ import org.slf4j.LoggerFactory;
 ///    removes the segments that they came from.
 public final class TransactionIndex {
 
-    /// They count for `PartitionMemory`. A consumer that is behind by more aborted transactions needs a lookup.
-    static final int MAX_CACHED = 8;
+    /// So many entries count for `PartitionMemory`. More are cached only while consumers need them.
+    static final int MIN_CACHED = 8;
+
+    /// The largest possible number of markers among the batches with known positions. A consumer that is behind
+    /// by more needs a lookup.
+    private static final int MAX_CACHED = RecentBatches.MAX_BATCHES;
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionIndex.class);
 
     private final Disk disk;
     private final Supplier<Path> path;
     private final ArrayList<AbortedTransaction> newestEntries = new ArrayList<>();
+    private int cacheCapacity = MIN_CACHED;
     private int count;
     /// The [RunningChecksum] of all entries.
     private long checksum;
@@ -94,9 +99,26 @@ public final class TransactionIndex {
         count++;
         checksum = entry.addTo(checksum);
         last = entry;
-        if (newestEntries.size() == MAX_CACHED)
-            cachedFrom = newestEntries.removeFirst().lastOffset() + 1;
+        keepNewest(cacheCapacity - 1);
         newestEntries.add(entry);
+    }
+
+    private void keepNewest(int entries) {
+        while (newestEntries.size() > entries)
+            cachedFrom = newestEntries.removeFirst().lastOffset() + 1;
+    }
+
+    /// A read has needed a lookup only for its aborted transactions: doubles the cache if it is full.
+    public void onCacheMiss() {
+        if (newestEntries.size() == cacheCapacity) cacheCapacity = Math.min(MAX_CACHED, 2 * cacheCapacity);
+    }
+
+    /// Halves a cache that has grown. Called periodically.
+    public void shrinkCache() {
+        if (cacheCapacity == MIN_CACHED) return;
+        cacheCapacity /= 2;
+        keepNewest(cacheCapacity);
+        newestEntries.trimToSize();
     }
 
     /// The checksum of all entries, from memory.

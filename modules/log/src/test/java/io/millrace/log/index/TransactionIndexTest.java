@@ -155,17 +155,17 @@ class TransactionIndexTest {
         var disk = rig.rig.disk;
         var index = new TransactionIndex(disk, () -> rig.dir().resolve("some" + LogFileNames.TRANSACTION_INDEX_SUFFIX));
         for (long i = 0; i < 1_000; i++) index.add(new AbortedTransaction(7, 2 * i, 2 * i + 1, 2 * i));
-        long first = 2 * (1_000 - TransactionIndex.MAX_CACHED);
+        long first = 2 * (1_000 - TransactionIndex.MIN_CACHED);
         assertFalse(index.isCachedFrom(first - 1));
         assertTrue(index.isCachedFrom(first));
         assertEquals(
-                TransactionIndex.MAX_CACHED,
+                TransactionIndex.MIN_CACHED,
                 index.cachedEntries(first, Long.MAX_VALUE).size());
 
         index.truncateTo(1_001);
         assertEquals(500 * TransactionIndexFile.ENTRY_BYTES, disk.sizeBytes(index.path()));
         assertEquals(
-                TransactionIndex.MAX_CACHED,
+                TransactionIndex.MIN_CACHED,
                 index.cachedEntries(0, Long.MAX_VALUE).size());
         assertEquals(999, Objects.requireNonNull(index.last()).lastOffset());
         index.close();
