@@ -53,9 +53,9 @@ import io.millrace.broker.group.MovingGroupCheck;
 import io.millrace.broker.group.OffsetCommitHandler;
 import io.millrace.broker.group.OffsetDeleteHandler;
 import io.millrace.broker.group.OffsetFetchHandler;
+import io.millrace.broker.group.ShareCapacityHandler;
 import io.millrace.broker.group.ShareGroupDescribeHandler;
 import io.millrace.broker.group.ShareGroupHeartbeatHandler;
-import io.millrace.broker.group.ShareRoomHandler;
 import io.millrace.broker.group.StreamsGroupDescribeHandler;
 import io.millrace.broker.group.StreamsGroupHeartbeatHandler;
 import io.millrace.broker.group.SyncGroupHandler;
@@ -312,10 +312,10 @@ public final class ApiTable {
         var shareGroupDescribe =
                 new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups, context.busyWorkers()));
         register(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, shareGroupDescribe);
-        var shareOffsets = new ShareRoomHandler(
+        var shareOffsets = new ShareCapacityHandler(
                 new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()),
                 groups,
-                context.shares().room());
+                context.shares().capacity());
         var describeShareGroupOffsets = new ShareGroupLevelCheck<>(
                 new DeliveryCountsHandler(new TopicUseHandler(shareOffsets, configs), shareRequests, shareStore));
         register(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, describeShareGroupOffsets);

@@ -1,6 +1,5 @@
 package io.millrace.wire;
 
-import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.EncodedHeaders;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;

@@ -81,7 +81,7 @@ public enum PrivateTag {
     TOPIC_USE(20_052),
     SKIPPED_END(20_010),
     SHARE_STATE(20_025),
-    SHARE_ROOM(20_190),
+    SHARE_CAPACITY(20_190),
 
     /// Their labels, with commas between them.
     IGNORED_HEADERS(20_053),

@@ -62,7 +62,8 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
     public void validate(RequestSender kafka) throws IOException, InterruptedException {
         var description = GroupDescription.find(kafka, group);
         if (description.isPresent()) ChangeRules.requireNoMembers(group, description.get());
-        else if (isShared) new ShareGroupRequests(kafka, new CoordinatorRequests(group)).requireRoom(offsets.size());
+        else if (isShared)
+            new ShareGroupRequests(kafka, new CoordinatorRequests(group)).requireCapacity(offsets.size());
     }
 
     @Override

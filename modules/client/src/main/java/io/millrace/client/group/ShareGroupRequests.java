@@ -9,7 +9,7 @@ import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.wire.DeletedUnreadField;
-import io.millrace.wire.ShareRoomField;
+import io.millrace.wire.ShareCapacityField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -118,9 +118,9 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
     /// Changes nothing. Nodes of older releases refuse nothing.
     ///
     /// @throws ClientException if the cluster's budgets do not let the group begin in so many further partitions
-    public void requireRoom(int partitions) throws IOException, InterruptedException {
+    public void requireCapacity(int partitions) throws IOException, InterruptedException {
         if (partitions <= 0 || isBeforeShareGroups()) return;
-        var wanted = ShareRoomField.with(
+        var wanted = ShareCapacityField.with(
                 partitions,
                 new DescribeShareGroupOffsetsRequestGroup()
                         .setGroupId(coordinator.group())

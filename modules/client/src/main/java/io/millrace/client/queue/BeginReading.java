@@ -52,7 +52,7 @@ record BeginReading(String queue, String topic, int plannedPartitions) implement
         int partitions = Math.max(
                 plannedPartitions, QueueTopic.find(kafka, topic).leaders().size());
         int begun = QueueParts.begun(kafka, queue).getOrDefault(topic, Set.of()).size();
-        new ShareGroupRequests(kafka, new CoordinatorRequests(queue)).requireRoom(partitions - begun);
+        new ShareGroupRequests(kafka, new CoordinatorRequests(queue)).requireCapacity(partitions - begun);
     }
 
     /// The nodes take a moment to learn of a new topic, and another creation of the queue may be at this step too.

@@ -64,7 +64,7 @@ public sealed interface ShareCommand {
     record Delete(long token, SharePartition partition) implements Request {}
 
     /// Answered by [ShareResponse.Done] if the group could get so many further states here.
-    record CheckRoom(long token, String group, int states) implements ShareCommand {}
+    record CheckCapacity(long token, String group, int states) implements ShareCommand {}
 
     /// The metadata has deleted a topic or view: its states are deleted.
     record TopicDeleted(Uuid topicId) implements ShareCommand {}

@@ -1,7 +1,7 @@
 package io.millrace.coordinator.sharestate;
 
+import io.millrace.coordinator.sharestate.ShareCommand.CheckCapacity;
 import io.millrace.coordinator.sharestate.ShareCommand.CheckLog;
-import io.millrace.coordinator.sharestate.ShareCommand.CheckRoom;
 import io.millrace.coordinator.sharestate.ShareCommand.Delete;
 import io.millrace.coordinator.sharestate.ShareCommand.Initialize;
 import io.millrace.coordinator.sharestate.ShareCommand.Loaded;
@@ -102,8 +102,8 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
                 states.containsKey(partition)
                         ? changeTo(new Deleted(partition), token, new Done())
                         : Decision.reply(token, new Done());
-            case CheckRoom(long token, var group, int count) ->
-                hasRoom(group, count) ? Decision.reply(token, new Done()) : refuse(token, Errors.POLICY_VIOLATION);
+            case CheckCapacity(long token, var group, int count) ->
+                hasCapacity(group, count) ? Decision.reply(token, new Done()) : refuse(token, Errors.POLICY_VIOLATION);
             case TopicDeleted deleted -> LogPruningRules.deleteStates(states, deleted);
             case Loaded _ -> new Decision<>(List.of(), List.of(LogPruningRules.nextCheck(config)));
             case CheckLog _ -> LogPruningRules.inspect(states);
@@ -126,7 +126,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         int epoch = stored == null ? Math.max(initialize.epoch(), unusedEpoch(nowMs)) : initialize.epoch();
         var initial = ShareState.initial(epoch, leaderEpoch, initialize.startOffset());
         if (stored == null) {
-            return !hasRoom(partition.group(), 1)
+            return !hasCapacity(partition.group(), 1)
                     ? refuse(initialize.token(), Errors.POLICY_VIOLATION)
                     : changeTo(new Snapshot(partition, 0, initial, nowMs, nowMs), initialize.token(), new Done());
         }
@@ -137,7 +137,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     }
 
     /// The last state may exceed the budget.
-    private boolean hasRoom(String group, int count) {
+    private boolean hasCapacity(String group, int count) {
         return (long) states.size() + count <= config.maxStates()
                 && usedBytes + (count - 1) * stateBytes(group) < maxBytes
                 && usedPercent() < 100;

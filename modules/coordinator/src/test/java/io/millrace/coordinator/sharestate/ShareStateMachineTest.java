@@ -355,20 +355,20 @@ class ShareStateMachineTest {
     }
 
     @Test
-    void theRoomIsKnownInAdvanceAndADeletedTopicFreesItAtOnce() {
+    void theCapacityIsKnownInAdvanceAndADeletedTopicFreesItAtOnce() {
         machine = new ShareStateMachine(config, 16 << 20, SharedHeap.UNLIMITED);
         submit(new Initialize(1, FIRST, 0, 0));
-        assertEquals(DONE, submit(new ShareCommand.CheckRoom(1, "g1000", 1_500)));
-        assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckRoom(1, "g1000", 2_000)));
+        assertEquals(DONE, submit(new ShareCommand.CheckCapacity(1, "g1000", 1_500)));
+        assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckCapacity(1, "g1000", 2_000)));
         var wide = new Uuid(9, 9);
         assertTrue(fill(wide) > 1_500);
-        assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckRoom(1, "g", 1)));
+        assertEquals(new Refused(Errors.POLICY_VIOLATION), submit(new ShareCommand.CheckCapacity(1, "g", 1)));
 
         var timer = assertInstanceOf(
                 SetTimer.class, execute(new ShareCommand.TopicDeleted(wide)).getFirst());
         assertEquals(List.of(), execute((ShareCommand) timer.command()));
         assertEquals(1, machine.size());
-        assertEquals(DONE, submit(new ShareCommand.CheckRoom(1, "g1000", 1_500)));
+        assertEquals(DONE, submit(new ShareCommand.CheckCapacity(1, "g1000", 1_500)));
     }
 
     @Test

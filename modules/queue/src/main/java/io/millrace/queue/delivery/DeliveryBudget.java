@@ -34,7 +34,7 @@ final class DeliveryBudget {
         return heap.admits(usedBytes(), DELIVERY_BYTES);
     }
 
-    /// Idle deliveries must not take the room that workers need while the heap is full.
+    /// Idle deliveries must not take the memory that workers need while the heap is full.
     boolean mayKeepIdle() {
         if (heap.heapBytes() == 0) return true;
         long maxBytes = heap.heapBytes() / IDLE_DIVISOR;

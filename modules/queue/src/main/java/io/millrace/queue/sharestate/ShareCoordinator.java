@@ -95,14 +95,14 @@ public final class ShareCoordinator {
     }
 
     /// Tells whether share groups can begin in further partitions.
-    public ShareStateRoom room() {
-        return new ShareStateRoom(clients::of);
+    public ShareStateCapacity capacity() {
+        return new ShareStateCapacity(clients::of);
     }
 
-    /// Whether no coordinator on this node lacks the room for so many further states of a group.
-    Promise<Boolean> hasRoom(Shard caller, String group, int states) {
+    /// Whether no coordinator on this node lacks the capacity for so many further states of a group.
+    Promise<Boolean> hasCapacity(Shard caller, String group, int states) {
         return coordinators
-                .submitToEach(caller, token -> new ShareCommand.CheckRoom(token, group, states))
+                .submitToEach(caller, token -> new ShareCommand.CheckCapacity(token, group, states))
                 .map(answers -> !answers.containsValue(new ShareResponse.Refused(Errors.POLICY_VIOLATION)));
     }
 

@@ -9,7 +9,7 @@ import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
-import io.millrace.wire.ShareRoomField;
+import io.millrace.wire.ShareCapacityField;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
@@ -161,12 +161,12 @@ public final class ShareStateHandlers {
 
     public Promise<ReadShareGroupStateSummaryResponseData> readSummary(
             RequestContext context, ReadShareGroupStateSummaryRequestData request) {
-        int states = ShareRoomField.read(request);
+        int states = ShareCapacityField.read(request);
         if (states > 0) {
             var response = new ReadShareGroupStateSummaryResponseData();
             return coordinator
-                    .hasRoom(context.shard(), request.groupId(), states)
-                    .map(hasRoom -> hasRoom ? response : ShareRoomField.refuse(response));
+                    .hasCapacity(context.shard(), request.groupId(), states)
+                    .map(hasCapacity -> hasCapacity ? response : ShareCapacityField.refuse(response));
         }
         var results = Promise.allOf(withGroup(request.groupId(), request.topics()), topic -> {
             var result =

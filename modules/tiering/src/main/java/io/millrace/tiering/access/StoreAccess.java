@@ -6,7 +6,6 @@ import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
-import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.RetryDelay;

@@ -7,7 +7,7 @@ import io.millrace.tiering.access.TieringConfig;
 import java.util.List;
 import java.util.function.Function;
 
-/// Works on several logs at a time, but on only as many as the lists of their objects leave room for.
+/// Works on several logs at a time, as far as the lists of their objects fit into memory.
 final class LogTurns {
 
     /// A log with a larger list has its turn alone.

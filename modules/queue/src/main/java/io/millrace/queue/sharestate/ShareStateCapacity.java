@@ -5,7 +5,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import io.millrace.rpc.BrokerClient.Outcome;
-import io.millrace.wire.ShareRoomField;
+import io.millrace.wire.ShareCapacityField;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
@@ -14,20 +14,20 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// Asks the share coordinators whether a group could begin in further partitions, before anything is created.
 ///
 /// The topic may not exist yet, so it is not known which coordinators get the states. Each coordinator therefore
-/// needs room for its part.
-public final class ShareStateRoom {
+/// needs capacity for its part.
+public final class ShareStateCapacity {
 
     /// No other requests wait for these.
     private static final int CHANNEL = 200_002;
 
     private final Function<Shard, ShareStateClient> clients;
 
-    ShareStateRoom(Function<Shard, ShareStateClient> clients) {
+    ShareStateCapacity(Function<Shard, ShareStateClient> clients) {
         this.clients = clients;
     }
 
-    /// False only if a coordinator says that it lacks the room. The promise completes on the loop of `caller`.
-    public Promise<Boolean> hasRoom(Shard caller, String group, int partitions) {
+    /// False only if a coordinator says that it lacks the capacity. The promise completes on the loop of `caller`.
+    public Promise<Boolean> hasCapacity(Shard caller, String group, int partitions) {
         var topic = caller.image().topic(TopicNameRules.SHARE_GROUP_STATE);
         if (topic.isEmpty()) return Promise.completed(true);
         int needed = neededAtEach(partitions, topic.get().partitions().size());
@@ -47,9 +47,9 @@ public final class ShareStateRoom {
     }
 
     private static Promise<Boolean> ask(ShareStateClient client, int node, String group, int needed) {
-        var request = ShareRoomField.with(needed, new ReadShareGroupStateSummaryRequestData().setGroupId(group));
+        var request = ShareCapacityField.with(needed, new ReadShareGroupStateSummaryRequestData().setGroupId(group));
         return client.send(node, CHANNEL, ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY, 0, request)
                 .map(outcome -> !(outcome instanceof Outcome.Response(ReadShareGroupStateSummaryResponseData response)
-                        && ShareRoomField.isRefusal(response)));
+                        && ShareCapacityField.isRefusal(response)));
     }
 }

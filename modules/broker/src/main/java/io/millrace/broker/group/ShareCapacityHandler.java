@@ -5,11 +5,11 @@ import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
-import io.millrace.queue.sharestate.ShareStateRoom;
+import io.millrace.queue.sharestate.ShareStateCapacity;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
-import io.millrace.wire.ShareRoomField;
+import io.millrace.wire.ShareCapacityField;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -17,29 +17,29 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Answers a DescribeShareGroupOffsets for one group with a [ShareRoomField]. All other requests go to the next
-/// handler.
-public final class ShareRoomHandler
+/// Answers a DescribeShareGroupOffsets for one group with a [ShareCapacityField]. All other requests go to the
+/// next handler.
+public final class ShareCapacityHandler
         implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
 
     private final ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> next;
     private final GroupCommandRouter groups;
-    private final ShareStateRoom room;
+    private final ShareStateCapacity capacity;
 
-    public ShareRoomHandler(
+    public ShareCapacityHandler(
             ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> next,
             GroupCommandRouter groups,
-            ShareStateRoom room) {
+            ShareStateCapacity capacity) {
         this.next = next;
         this.groups = groups;
-        this.room = room;
+        this.capacity = capacity;
     }
 
     @Override
     public Promise<DescribeShareGroupOffsetsResponseData> handle(
             RequestContext context, DescribeShareGroupOffsetsRequestData request) {
         int partitions = request.groups().size() == 1
-                ? ShareRoomField.read(request.groups().getFirst())
+                ? ShareCapacityField.read(request.groups().getFirst())
                 : 0;
         if (partitions == 0) return next.handle(context, request);
         var group = request.groups().getFirst().groupId();
@@ -58,8 +58,8 @@ public final class ShareRoomHandler
     private Promise<DescribeShareGroupOffsetsResponseGroup> checkStates(
             RequestContext context, int partitions, DescribeShareGroupOffsetsResponseGroup answer) {
         var full = new Refused(Errors.POLICY_VIOLATION, ClientState.SHARE_STATES_FULL);
-        return room.hasRoom(context.shard(), answer.groupId(), partitions)
-                .map(hasRoom -> hasRoom ? answer : refuse(context, full, answer));
+        return capacity.hasCapacity(context.shard(), answer.groupId(), partitions)
+                .map(hasCapacity -> hasCapacity ? answer : refuse(context, full, answer));
     }
 
     private static DescribeShareGroupOffsetsResponseGroup refuse(
