@@ -97,12 +97,15 @@ class AgedLogTest {
     @Test
     void manyAbortedTransactionsAreCachedWhileAConsumerNeedsThem() throws IOException {
         var log = rig.open();
-        for (int i = 0; i < 4; i++) abortAndRead(100);
-        opened.clear();
         abortAndRead(100);
+        opened.clear();
+        for (int i = 0; i < 3; i++) {
+            log.idle().flushIfIdle(true);
+            abortAndRead(100);
+        }
         assertEquals(List.of(), opened);
 
-        for (int i = 0; i < 4; i++) log.idle().flushIfIdle(true);
+        for (int i = 0; i < 6; i++) log.idle().flushIfIdle(true);
         abortAndRead(9);
         assertTrue(opened.contains(rig.file(0, LogFileNames.TRANSACTION_INDEX_SUFFIX)), "the cache has shrunk");
     }

@@ -36,6 +36,10 @@ public final class TransactionIndex {
     private final Supplier<Path> path;
     private final ArrayList<AbortedTransaction> newestEntries = new ArrayList<>();
     private int cacheCapacity = MIN_CACHED;
+
+    /// Whether a read has needed a cache of this capacity since the last [#shrinkCache].
+    private boolean isCapacityNeeded;
+
     private int count;
     /// The [RunningChecksum] of all entries.
     private long checksum;
@@ -108,14 +112,17 @@ public final class TransactionIndex {
             cachedFrom = newestEntries.removeFirst().lastOffset() + 1;
     }
 
-    /// A read has needed a lookup only for its aborted transactions: doubles the cache if it is full.
+    /// A read has needed a lookup only for its aborted transactions: enlarges the cache.
     public void onCacheMiss() {
-        if (newestEntries.size() == cacheCapacity) cacheCapacity = Math.min(MAX_CACHED, 2 * cacheCapacity);
+        cacheCapacity = MAX_CACHED;
+        isCapacityNeeded = true;
     }
 
-    /// Halves a cache that has grown. Called periodically.
+    /// Halves a cache that is larger than reads need. Called periodically.
     public void shrinkCache() {
-        if (cacheCapacity == MIN_CACHED) return;
+        boolean wasNeeded = isCapacityNeeded;
+        isCapacityNeeded = false;
+        if (wasNeeded || cacheCapacity == MIN_CACHED) return;
         cacheCapacity /= 2;
         keepNewest(cacheCapacity);
         newestEntries.trimToSize();
@@ -149,9 +156,10 @@ public final class TransactionIndex {
     /// A cheaper check for any thread: the file must have at least so many entries.
     public void verifyCount(int entries) throws IOException {
         if (entries == 0) return;
-        boolean isShort = !disk.exists(path())
-                || (disk.sizeBytes(path()) < (long) entries * TransactionIndexFile.ENTRY_BYTES && !mayBeReplaced);
-        if (isShort) throw new DamagedIndexException(path());
+        var file = path();
+        boolean isShort = !disk.exists(file)
+                || (disk.sizeBytes(file) < (long) entries * TransactionIndexFile.ENTRY_BYTES && !mayBeReplaced);
+        if (isShort) throw new DamagedIndexException(file);
     }
 
     /// A compaction is about to replace the file. If it is cancelled afterwards, this index continues with that file.
@@ -184,8 +192,12 @@ public final class TransactionIndex {
     /// The transactions with markers from `offset` on that began before `endOffset`. Requires [#isCachedFrom].
     public List<AbortedTransaction> cachedEntries(long offset, long endOffset) {
         if (last == null || last.lastOffset() < offset) return List.of();
-        return newestEntries.stream()
-                .filter(transaction -> transaction.lastOffset() >= offset && transaction.firstOffset() < endOffset)
+        int end = newestEntries.size();
+        int first = end;
+        while (first > 0 && newestEntries.get(first - 1).lastOffset() >= offset) first--;
+        isCapacityNeeded |= end - first > cacheCapacity / 4;
+        return newestEntries.subList(first, end).stream()
+                .filter(transaction -> transaction.firstOffset() < endOffset)
                 .toList();
     }
 
