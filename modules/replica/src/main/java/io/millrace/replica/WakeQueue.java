@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 /// A follower wakes with its leader and does not wait here, because that would hold up commits.
 final class WakeQueue {
 
-    /// Logs may take this part of the heap beyond its limit. So partitions can take turns even if abandoned state
-    /// of clients and logs that never close have filled it.
+    /// Logs may take this part of the heap beyond its limit. So quiet partitions can take turns even if abandoned
+    /// state of clients has filled it. If busy partitions take the reserve too, other partitions stay dormant.
     private static final int RESERVE_DIVISOR = 32;
 
-    /// Then the requests get an error that clients retry. Shorter than their default timeout, so that requests do
-    /// not pile up.
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
+    /// Then the requests get an error that clients retry. Enough for idle logs to close, but short, since waiting
+    /// requests hold memory that other clients need.
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);

@@ -21,9 +21,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Refuses new partitions for which the state of clients has left no memory in the [SharedHeap]. The controller does
-/// not know that state, so the node that gets the request takes itself as typical. An instance serves one request,
-/// and counts what it has admitted.
+/// Refuses new partitions for which the state of clients has left no memory in the [SharedHeap]. The controller
+/// does not know that state, so the node that gets the request takes itself as typical. An instance serves one
+/// request, and counts what it has admitted.
 public final class PartitionHeapCheck {
 
     /// The reason of a refusal, and what to do.

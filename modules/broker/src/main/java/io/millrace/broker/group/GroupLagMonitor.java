@@ -9,6 +9,7 @@ import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -253,8 +254,9 @@ final class GroupLagMonitor {
         });
     }
 
-    /// A dormant partition wakes once for each offset at which a group stays behind.
+    /// A dormant partition wakes once for each offset at which a group stays behind, unless clients need the memory.
     private Promise<List<Long>> wakeAndLookUp(Shard owner, List<PartitionLag> requested) {
+        if (owner.sharedHeap().isFullWith(0)) return lookUpTimestamps(owner, requested);
         var opened = requested.stream()
                 .map(lag -> owner.find(lag.topicId(), lag.partition()))
                 .toList();
@@ -283,7 +285,9 @@ final class GroupLagMonitor {
             boolean isRemote = partition != null
                     && first >= partition.logStartOffset()
                     && first < partition.tiers().localStartOffset();
-            if (partition == null || !isRemote) times.add(Promise.completed(localTimes.get(i)));
+            boolean isDormant = owner.replica(lag.topicId(), lag.partition()) instanceof DormantReplica;
+            if (isDormant && localTimes.get(i) < 0) times.add(Promise.completed(READ_FAILED));
+            else if (partition == null || !isRemote) times.add(Promise.completed(localTimes.get(i)));
             else if (downloads++ < MAX_DOWNLOADS_PER_ROUND) times.add(remoteTimestamp(partition, first));
             else times.add(Promise.completed(POSTPONED));
         }

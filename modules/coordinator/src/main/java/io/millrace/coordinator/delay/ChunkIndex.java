@@ -15,8 +15,8 @@ final class ChunkIndex {
     /// what is read again stays small.
     private static final long MIN_CHUNK_BYTES = 32 << 10;
 
-    /// While there are fewer parts than this, a part also ends after [#CHUNK_MS]. Only whole parts are deleted, and
-    /// a trickle of records takes months to fill a part.
+    /// While there are fewer parts than this, a part also ends after [#CHUNK_MS]. Only whole parts are deleted,
+    /// and a trickle of records takes months to fill a part.
     private static final int MAX_SHORT_CHUNKS = 16;
 
     private static final long CHUNK_MS = 60_000;

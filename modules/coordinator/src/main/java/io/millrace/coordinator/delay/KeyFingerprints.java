@@ -3,8 +3,8 @@ package io.millrace.coordinator.delay;
 import java.util.Arrays;
 import java.util.TreeMap;
 
-/// The [fingerprints][KeyHash#fingerprint] of the waiting keys in the parts that a [CancellationSweep] has read, so
-/// that the next sweep can skip parts. It is a cache: a part for which there is no memory is read each time.
+/// The [fingerprints][KeyHash#fingerprint] of the waiting keys in the parts that a [CancellationSweep] has read,
+/// so that the next sweep can skip parts. It is a cache: a part for which there is no memory is read each time.
 final class KeyFingerprints {
 
     /// The heap for a part, without its fingerprints.

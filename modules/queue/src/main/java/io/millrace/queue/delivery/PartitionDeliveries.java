@@ -147,7 +147,10 @@ final class PartitionDeliveries {
         var delivery = deliveries.get(key);
         if (delivery != null && delivery.isCurrent()) return delivery.acknowledge(session, acknowledgements);
         if (shard.replica(sourceId(key), key.partition()) instanceof DormantReplica dormant && dormant.isLeader())
-            return shard.find(sourceId(key), key.partition()).flatMap(_ -> acknowledge(key, session, acknowledgements));
+            return shard.find(sourceId(key), key.partition()).flatMap(found -> switch (found) {
+                case Shard.LookupResult.Local _ -> acknowledge(key, session, acknowledgements);
+                case Shard.LookupResult.Unavailable _ -> Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+            });
         var partition = partitionIfOpen(key);
         if (partition == null || !partition.isLeader()) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
         if (session.lease() == null)

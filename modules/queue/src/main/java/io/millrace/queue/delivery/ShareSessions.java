@@ -92,7 +92,8 @@ final class ShareSessions {
             }
             // the client also names partitions here that it only acknowledges
             for (var topic : request.forgottenTopicsData()) forget(session, topic.topicId(), topic.partitions());
-            return memory.admits(session.size() - before);
+            // a running worker keeps its session, or the jobs that it has finished would be delivered again
+            return before > 0 || memory.admits(session.size());
         } finally {
             resize(session.size() - before);
         }

@@ -57,7 +57,7 @@ class FullHeapTest {
     void aRequestIsRefusedIfNoLogClosesAndServedOnceMemoryIsFreed() {
         int neighbour = neighbourOfABusyPartition();
         var refused = find(neighbour);
-        sites.runFor(21_000);
+        sites.runFor(6_000);
         assertEquals(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER), sites.await(refused));
 
         var served = find(neighbour);
