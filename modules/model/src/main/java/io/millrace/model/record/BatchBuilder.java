@@ -1,9 +1,12 @@
 package io.millrace.model.record;
 
+import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Builds one uncompressed record batch: for records that brokers write themselves, and for tests.
@@ -66,6 +69,26 @@ public final class BatchBuilder {
 
     /// The batch, in a new buffer.
     public ByteBuffer build() {
+        return build(records);
+    }
+
+    /// The batch with compression. Its records are not copied into an uncompressed batch first.
+    ///
+    /// @return as [BatchCompressor#recompress]
+    public Optional<ByteBuffer> compress(BatchCompressor compressor, int codec, int level) throws MalformedRecords {
+        var placeholders = build(Collections.nCopies(records.size(), LogRecord.of(0, null, null)));
+        var contents = records.iterator();
+        return compressor.recompress(new RecordBatch(placeholders, 0), codec, level, _ -> contents.next());
+    }
+
+    /// The most bytes that the records take in a batch without compression.
+    public long maxSizeBytes() {
+        long bytes = 0;
+        for (var record : records) bytes += maxSizeOf(record);
+        return bytes;
+    }
+
+    private ByteBuffer build(List<LogRecord> records) {
         if (records.isEmpty()) throw new IllegalStateException("a batch needs at least one record");
         long baseTimestampMs = records.getFirst().timestampMs();
         long maxTimestampMs =

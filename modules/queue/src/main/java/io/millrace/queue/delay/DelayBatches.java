@@ -5,7 +5,6 @@ import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
-import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.Shard;
@@ -46,22 +45,20 @@ final class DelayBatches {
     /// @param codec numbered as in [RecordBatch#codec]
     /// @return completes on the loop of `caller`
     Promise<ByteBuffer> build(Shard caller, BatchBuilder builder, int codec) {
-        var batch = builder.build();
-        if (codec == NOT_COMPRESSED) return Promise.completed(batch);
-        if (batch.remaining() <= MAX_BYTES_ON_LOOP) return Promise.completed(compress(batch, codec));
+        if (codec == NOT_COMPRESSED) return Promise.completed(builder.build());
+        if (builder.maxSizeBytes() <= MAX_BYTES_ON_LOOP) return Promise.completed(compress(builder, codec));
         return fileTasks
-                .submit(caller, () -> compress(batch, codec), () -> batch, _ -> {})
-                .orElseGet(() -> Promise.completed(batch));
+                .submit(caller, () -> compress(builder, codec), builder::build, _ -> {})
+                .orElseGet(() -> Promise.completed(builder.build()));
     }
 
-    private ByteBuffer compress(ByteBuffer batch, int codec) {
+    private ByteBuffer compress(BatchBuilder builder, int codec) {
         try {
-            return codecs.compressor()
-                    .recompress(new RecordBatch(batch, 0), codec, TopicConfig.defaultLevel(codec))
-                    .orElse(batch);
+            return builder.compress(codecs.compressor(), codec, TopicConfig.defaultLevel(codec))
+                    .orElseGet(builder::build);
         } catch (MalformedRecords e) {
             LOG.error("delayed records cannot be compressed with codec {}", codec, e);
-            return batch;
+            return builder.build();
         }
     }
 }

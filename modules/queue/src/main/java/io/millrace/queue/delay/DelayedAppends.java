@@ -70,6 +70,7 @@ public final class DelayedAppends implements PartitionExtension {
     private final ShardContext context;
     private final DelayedRecords delayedRecords;
     private final DelayedRecordMemory memory;
+    private final DelayedBatchLimit limit;
 
     /// By producer id. None is empty.
     private final Map<Long, Queue> queues = new LinkedHashMap<>();
@@ -78,18 +79,25 @@ public final class DelayedAppends implements PartitionExtension {
     /// meantime.
     private final Map<Long, Promise<Boolean>> stores = new HashMap<>();
 
-    private DelayedAppends(Host host, ShardContext context, DelayedRecords delayedRecords, DelayedRecordMemory memory) {
+    private DelayedAppends(
+            Host host,
+            ShardContext context,
+            DelayedRecords delayedRecords,
+            DelayedRecordMemory memory,
+            DelayedBatchLimit limit) {
         this.host = host;
         this.partition = host.partition();
         this.context = context;
         this.delayedRecords = delayedRecords;
         this.memory = memory;
+        this.limit = limit;
     }
 
     /// Creates this extension for the partitions of a node. The partitions of a shard share their memory limit.
     static Factory factory(ShardContext context, Shards shards, DelayedRecords delayedRecords) {
         var memory = new PerShard<>(shards, _ -> new DelayedRecordMemory());
-        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()));
+        var limit = new DelayedBatchLimit(context.metrics().sharedHeap().heapBytes());
+        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()), limit);
     }
 
     /// The extension of this partition.
@@ -118,12 +126,7 @@ public final class DelayedAppends implements PartitionExtension {
     @Override
     public BatchValidator.Result withhold(Valid valid, TopicConfig config, long nowMs) {
         return config.allowsDelays()
-                ? DelayedRecordSelection.select(
-                        valid,
-                        context.codecs(),
-                        config.delayMs(),
-                        nowMs,
-                        context.metrics().sharedHeap().heapBytes())
+                ? DelayedRecordSelection.select(valid, context.codecs(), config.delayMs(), nowMs, limit)
                 : valid;
     }
 
