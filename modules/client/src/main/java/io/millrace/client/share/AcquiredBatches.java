@@ -33,8 +33,6 @@ final class AcquiredBatches implements AutoCloseable {
     private final MemoryRecords bytes;
     private final Iterator<? extends RecordBatch> batches;
     private final List<Receipt> gaps = new ArrayList<>();
-
-    /// They stay locked, so that a worker with a Kafka client has a chance to get them before they are dead letters.
     private final List<Receipt> tooLarge = new ArrayList<>();
 
     private @Nullable BatchMessages messages;
@@ -93,7 +91,7 @@ final class AcquiredBatches implements AutoCloseable {
     private void leaveOut(MessageTooLarge message) {
         addGapsBefore(message.offset());
         if (run == acquired.size() || nextOffset >= message.nextOffset()) return;
-        LOG.warn("{}; it stays locked, and is delivered again", message.detail());
+        LOG.warn("{}; it counts as a failed delivery", message.detail());
         var _ = ReadBudget.current().skips(message);
         for (; run < acquired.size() && nextOffset < message.nextOffset(); advance())
             tooLarge.add(new Receipt(partition, nextOffset, lease));

@@ -96,17 +96,21 @@ public final class LeasedMessages implements AutoCloseable {
     public void close() {
         var gaps = new HashSet<Receipt>();
         var lost = new ArrayList<Receipt>();
+        var tooLarge = new HashSet<Receipt>();
         for (var partition : partitions) {
             partition.close();
             gaps.addAll(partition.gaps());
             if (!isDelivered) lost.addAll(partition.receipts());
-            lost.removeAll(new HashSet<>(partition.tooLarge()));
+            tooLarge.addAll(partition.tooLarge());
         }
         partitions.clear();
         resize(0);
         lost.removeAll(gaps);
+        lost.removeAll(tooLarge);
         acknowledge(gaps, new Acknowledgement.Gap());
         acknowledge(lost, new Acknowledgement.Release(0, ""));
+        // the delay gives a worker with a Kafka client a chance to get them before they are dead letters
+        acknowledge(tooLarge, new Acknowledgement.Release(lockMs, "too large for a worker over HTTP"));
     }
 
     /// If this fails, the locks run out, and the records are delivered again.
