@@ -39,11 +39,15 @@ final class ChunkedBytes extends OutputStream {
         usedBytes = 0;
     }
 
-    /// Removes and returns all bytes.
-    byte[] take() {
+    int size() {
         int size = usedBytes;
         for (var full : fullChunks) size = Math.addExact(size, full.length);
-        var all = new byte[size];
+        return size;
+    }
+
+    /// Removes and returns all bytes.
+    byte[] take() {
+        var all = new byte[size()];
         int position = 0;
         for (var full : fullChunks) {
             System.arraycopy(full, 0, all, position, full.length);

@@ -1,15 +1,14 @@
 package io.millrace.json;
 
-import io.millrace.json.JsonValue.JsonArray;
-import io.millrace.json.JsonValue.JsonBoolean;
-import io.millrace.json.JsonValue.JsonNull;
-import io.millrace.json.JsonValue.JsonNumber;
-import io.millrace.json.JsonValue.JsonObject;
-import io.millrace.json.JsonValue.JsonString;
 import java.math.BigDecimal;
-import java.util.Map;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /// Selects JSON documents by the value of a field, such as `customer.city=Oslo`. Of an array, any item may match.
 ///
@@ -29,37 +28,53 @@ public record FieldFilter(String path, String wanted) {
 
     /// Whether a text is JSON, and has the field with the value.
     public boolean matches(String document) {
-        if (document.indexOf('{') < 0) return false;
-        try {
-            return matches(JsonValues.parse(document), path);
-        } catch (IllegalArgumentException _) {
+        return document.indexOf('{') >= 0 && matches(() -> JsonText.scan(document));
+    }
+
+    /// The same for UTF-8 of any size. It builds no tree, which would take many times that size.
+    public boolean matches(ByteBuffer document) {
+        return matches(() -> JsonText.scan(document));
+    }
+
+    private boolean matches(Supplier<JsonParser> source) {
+        try (var parser = source.get()) {
+            return parser.nextToken() != null && matches(parser, path) && parser.nextToken() == null;
+        } catch (JacksonException | IllegalArgumentException _) {
             return false; // other text has no fields
         }
     }
 
-    private boolean matches(JsonValue value, String rest) {
-        return switch (value) {
-            case JsonArray(var items) -> {
-                for (var item : items) if (matches(item, rest)) yield true;
-                yield false;
+    /// Reads the whole value that begins at the current token.
+    private boolean matches(JsonParser parser, String rest) {
+        return switch (parser.currentToken()) {
+            case START_ARRAY -> {
+                boolean hasMatch = false;
+                while (parser.nextToken() != JsonToken.END_ARRAY) hasMatch |= matches(parser, rest);
+                yield hasMatch;
             }
-            case JsonObject(var members) -> hasMatch(members, rest);
-            case JsonString(var text) ->
-                rest.isEmpty() && (wanted.equalsIgnoreCase(text) || wanted.equalsIgnoreCase('"' + text + '"'));
-            case JsonNumber(var number) ->
-                rest.isEmpty() && NUMBER.matcher(wanted).matches() && number.compareTo(new BigDecimal(wanted)) == 0;
-            case JsonBoolean _, JsonNull _ -> rest.isEmpty() && wanted.equalsIgnoreCase(JsonValues.print(value));
+            case START_OBJECT -> hasMatchingMember(parser, rest);
+            case VALUE_STRING ->
+                rest.isEmpty()
+                        && (wanted.equalsIgnoreCase(parser.getString())
+                                || wanted.equalsIgnoreCase('"' + parser.getString() + '"'));
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
+                rest.isEmpty()
+                        && NUMBER.matcher(wanted).matches()
+                        && JsonValues.readNumber(parser).compareTo(new BigDecimal(wanted)) == 0;
+            default -> rest.isEmpty() && wanted.equalsIgnoreCase(parser.getString());
         };
     }
 
-    /// Names may have dots themselves.
-    private boolean hasMatch(Map<String, JsonValue> members, String rest) {
-        for (var member : members.entrySet()) {
-            var name = member.getKey();
-            if (rest.equals(name) && matches(member.getValue(), "")) return true;
-            if (rest.startsWith(name + ".") && matches(member.getValue(), rest.substring(name.length() + 1)))
-                return true;
+    /// Names may have dots themselves. Of members with the same name, the last one counts.
+    private boolean hasMatchingMember(JsonParser parser, String rest) {
+        var matchesByName = new HashMap<String, Boolean>();
+        for (var name = parser.nextName(); name != null; name = parser.nextName()) {
+            parser.nextToken();
+            if (rest.equals(name)) matchesByName.put(name, matches(parser, ""));
+            else if (rest.startsWith(name + "."))
+                matchesByName.put(name, matches(parser, rest.substring(name.length() + 1)));
+            else parser.skipChildren();
         }
-        return false;
+        return matchesByName.containsValue(true);
     }
 }

@@ -2,8 +2,10 @@ package io.millrace.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
@@ -17,6 +19,16 @@ public final class JsonText {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .build();
+
+    /// A scan fails at a longer number, and at a longer string unless it skips the string.
+    private static final int MAX_TOKEN_CHARS = 2 << 20;
+
+    private static final JsonFactory SCANNERS = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxStringLength(MAX_TOKEN_CHARS)
+                    .build())
             .build();
 
     private static final String FIRST_CHARACTERS = "{[-0123456789tf";
@@ -48,10 +60,34 @@ public final class JsonText {
 
     /// Whether the text is one JSON value other than a string or null, without spaces around it.
     public static boolean isJson(String text) {
-        if (text.isEmpty()
-                || FIRST_CHARACTERS.indexOf(text.charAt(0)) < 0
-                || LAST_CHARACTERS.indexOf(text.charAt(text.length() - 1)) < 0) return false;
-        try (var parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+        return !text.isEmpty()
+                && mayEncloseValue(text.charAt(0), text.charAt(text.length() - 1))
+                && isOneValue(FACTORY.createParser(ObjectReadContext.empty(), text));
+    }
+
+    /// The same for UTF-8, without a copy.
+    public static boolean isJson(ByteBuffer text) {
+        return text.hasRemaining()
+                && mayEncloseValue(text.get(text.position()), text.get(text.limit() - 1))
+                && isOneValue(scan(text));
+    }
+
+    /// A parser that takes little memory for a document of any size.
+    static JsonParser scan(ByteBuffer document) {
+        var slice = new ArraySlice(document);
+        return SCANNERS.createParser(ObjectReadContext.empty(), slice.array, slice.first, slice.length);
+    }
+
+    static JsonParser scan(String document) {
+        return SCANNERS.createParser(ObjectReadContext.empty(), document);
+    }
+
+    private static boolean mayEncloseValue(int first, int last) {
+        return FIRST_CHARACTERS.indexOf(first) >= 0 && LAST_CHARACTERS.indexOf(last) >= 0;
+    }
+
+    private static boolean isOneValue(JsonParser parser) {
+        try (parser) {
             parser.nextToken();
             parser.skipChildren();
             return parser.nextToken() == null;

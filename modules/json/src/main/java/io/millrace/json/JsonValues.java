@@ -6,7 +6,6 @@ import io.millrace.json.JsonValue.JsonNull;
 import io.millrace.json.JsonValue.JsonNumber;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
-import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,6 +32,9 @@ public final class JsonValues {
     /// largest `double` has 308.
     private static final int MAX_EXPONENT = 400;
 
+    /// The parser keeps a name that repeats only once. An object with more members is a map with names of its own.
+    private static final int MAX_SHARED_NAMES = 100;
+
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
@@ -48,13 +50,22 @@ public final class JsonValues {
     ///
     /// @throws IllegalArgumentException if `text` is not JSON, nested too deeply, or has an extreme number
     public static JsonValue parse(String text) {
-        return parse(() -> FACTORY.createParser(ObjectReadContext.empty(), text));
+        return parse(text, TreeBudget.UNLIMITED);
+    }
+
+    /// The same within a budget.
+    public static JsonValue parse(String text, TreeBudget budget) {
+        return parse(() -> FACTORY.createParser(ObjectReadContext.empty(), text), budget);
     }
 
     static JsonValue parse(Supplier<JsonParser> source) {
+        return parse(source, TreeBudget.UNLIMITED);
+    }
+
+    private static JsonValue parse(Supplier<JsonParser> source, TreeBudget budget) {
         try (var parser = source.get()) {
             if (parser.nextToken() == null) throw new IllegalArgumentException("the JSON document is empty");
-            var value = read(parser);
+            var value = read(parser, budget);
             if (parser.nextToken() != null) throw new IllegalArgumentException("there is text after the JSON document");
             return value;
         } catch (JacksonException e) {
@@ -87,11 +98,16 @@ public final class JsonValues {
 
     /// The document on one line, without blanks.
     public static String print(JsonValue value) {
-        var text = new StringWriter();
+        return print(value, TreeBudget.UNLIMITED);
+    }
+
+    /// The same within a budget.
+    public static String print(JsonValue value, TreeBudget budget) {
+        var text = new ChunkedText(budget);
         try (var generator = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
             write(generator, value);
         }
-        return text.toString();
+        return text.join();
     }
 
     /// The same value with the members of all objects in alphabetical order.
@@ -108,19 +124,24 @@ public final class JsonValues {
         };
     }
 
-    private static JsonValue read(JsonParser parser) {
+    private static JsonValue read(JsonParser parser, TreeBudget budget) {
+        return budget.counted(readUncounted(parser, budget));
+    }
+
+    private static JsonValue readUncounted(JsonParser parser, TreeBudget budget) {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 var members = new LinkedHashMap<String, JsonValue>();
                 for (var name = parser.nextName(); name != null; name = parser.nextName()) {
                     parser.nextToken();
-                    members.put(name, read(parser));
+                    if (members.size() >= MAX_SHARED_NAMES) budget.count(TreeBudget.sizeBytes(name));
+                    members.put(name, read(parser, budget));
                 }
                 yield new JsonObject(members);
             }
             case START_ARRAY -> {
                 var items = new ArrayList<JsonValue>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) items.add(read(parser));
+                while (parser.nextToken() != JsonToken.END_ARRAY) items.add(read(parser, budget));
                 yield new JsonArray(items);
             }
             case VALUE_STRING -> new JsonString(parser.getString());
@@ -132,12 +153,17 @@ public final class JsonValues {
         };
     }
 
-    private static BigDecimal readNumber(JsonParser parser) {
+    static BigDecimal readNumber(JsonParser parser) {
         var number = parser.getDecimalValue();
         if (number.scale() > MAX_EXPONENT || number.scale() < -MAX_EXPONENT) {
             throw new IllegalArgumentException("the exponent of the number " + number + " is too large");
         }
         return number;
+    }
+
+    /// A `BigDecimal` keeps its text once it was printed, which would double the size of a tree of numbers.
+    private static BigDecimal unshared(BigDecimal number) {
+        return number.scaleByPowerOfTen(0);
     }
 
     private static void write(JsonGenerator generator, JsonValue value) {
@@ -156,7 +182,7 @@ public final class JsonValues {
                 generator.writeEndArray();
             }
             case JsonString(var text) -> generator.writeString(text);
-            case JsonNumber(var number) -> generator.writeNumber(number);
+            case JsonNumber(var number) -> generator.writeNumber(unshared(number));
             case JsonBoolean(var flag) -> generator.writeBoolean(flag);
             case JsonNull _ -> generator.writeNull();
         }

@@ -3,6 +3,7 @@ package io.millrace.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.json.JsonValues;
+import io.millrace.json.TreeBudget;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.FramedPayload;
 import io.millrace.registry.schema.ParsedSchema;
@@ -34,6 +35,12 @@ public enum Decoding {
     /// The names, for help texts and errors.
     public static final String NAMES = "schema, lossless, text, hex, short, int, long, float or double";
 
+    /// Data that becomes a string is in memory as bytes up to three times, as characters, and as the string.
+    private static final long COPIES_FOR_TEXT = 6;
+
+    /// The data, and the payload that a schema reads.
+    private static final long COPIES_BESIDE_TREE = 2;
+
     /// The data as text; empty if it is not of this kind.
     ///
     /// @param header     the value of the header with the schema id; null without that header
@@ -43,10 +50,24 @@ public enum Decoding {
             @Nullable ByteBuffer header,
             Function<SchemaId, SchemaAnswer> schemas,
             Consumer<String> onMismatch) {
+        return decode(data, header, schemas, onMismatch, Long.MAX_VALUE);
+    }
+
+    /// The same, but also empty if the data and its decoding would take more heap than `maxBytes`.
+    public Optional<String> decode(
+            ByteBuffer data,
+            @Nullable ByteBuffer header,
+            Function<SchemaId, SchemaAnswer> schemas,
+            Consumer<String> onMismatch,
+            long maxBytes) {
+        if (COPIES_FOR_TEXT * data.remaining() > maxBytes) return Optional.empty();
+        long maxTreeBytes = maxBytes - COPIES_BESIDE_TREE * data.remaining();
         return switch (this) {
             case SCHEMA, LOSSLESS ->
-                FramedPayload.read(header, data)
-                        .flatMap(framed -> bySchema(framed, schemas.apply(framed.id()), onMismatch));
+                FramedPayload.read(header, data).flatMap(framed -> {
+                    var answer = schemas.apply(framed.id());
+                    return TreeBudget.within(maxTreeBytes, budget -> bySchema(framed, answer, onMismatch, budget));
+                });
             case TEXT -> Optional.of(UTF_8.decode(data.slice()).toString());
             case HEX -> Optional.of(hex(data));
             case SHORT -> number(data, Short.BYTES, ByteBuffer::getShort);
@@ -69,12 +90,13 @@ public enum Decoding {
         return this == SCHEMA || this == LOSSLESS;
     }
 
-    private Optional<String> bySchema(FramedPayload framed, SchemaAnswer answer, Consumer<String> onMismatch) {
+    private Optional<String> bySchema(
+            FramedPayload framed, SchemaAnswer answer, Consumer<String> onMismatch, TreeBudget budget) {
         if (!(answer instanceof SchemaAnswer.Found(var schemas, boolean isFirstDefault))) return Optional.empty();
         var readers = new ArrayList<>(schemas);
         if (this == LOSSLESS) readers.replaceAll(ParsedSchema::asLosslessReader);
-        return switch (framed.decode(readers, isFirstDefault)) {
-            case DecodedRecord.Decoded(var value) -> Optional.of(JsonValues.print(value));
+        return switch (framed.decode(readers, isFirstDefault, budget)) {
+            case DecodedRecord.Decoded(var value) -> Optional.of(JsonValues.print(value, budget));
             case DecodedRecord.Mismatch mismatch -> {
                 onMismatch.accept("a record does not match schema %s: %s".formatted(framed.id(), mismatch.message()));
                 yield Optional.empty();

@@ -3,9 +3,13 @@ package io.millrace.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.json.JsonValues;
+import io.millrace.json.TreeBudget;
 import io.millrace.model.HeapSize;
 import io.millrace.registry.schema.DecodedRecord;
+import io.millrace.registry.schema.EncodedRecord;
 import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.schema.ParsedSchema;
@@ -19,9 +23,11 @@ import io.millrace.registry.state.SchemaContent;
 import io.millrace.registry.state.SchemaVersion;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -84,6 +90,29 @@ class SchemaMemoryTest {
             long bytes = HeapSize.of(first, source, second, other) - HeapSize.of(first, source);
             HeapSize.assertAtMost(ParsedSize.of(shape.type, source) + second.bytesForRecords(), bytes, second);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            AVRO     | {"type":"array","items":"long"} | [@] | 100#
+            AVRO     | {"type":"array","items":{"type":"map","values":["null","string"]}} | [@] | {"a":"€#"}
+            PROTOBUF | syntax="proto3"; message M { repeated M m = 1; string s = 2; } | {"m":[@]} | {"s":"#"}
+            JSON     | {} | [@] | {"id":#,"city":"Oslo"}
+            """)
+    void aDecodedRecordIsCountedAtAboutItsSize(SchemaType type, String text, String whole, String part) {
+        var schema = assertInstanceOf(
+                        Parsed.class, RecentSchemas.parseNow(type, new SchemaSource(text, Map.of(), true)))
+                .schema();
+        var value = JsonValues.parse(whole.replace("@", repeat(part, 200, ",")));
+        var encoded = ((EncodedRecord.Encoded) schema.encode(value)).data();
+        var payload = new byte[encoded.remaining()];
+        encoded.get(payload);
+        long bytes = HeapSize.of(schema.decode(payload));
+
+        assertTrue(TreeBudget.within(bytes * 9 / 10, budget -> Optional.of(schema.decode(null, payload, budget)))
+                .isEmpty());
+        assertTrue(TreeBudget.within(bytes * 5 / 2, budget -> Optional.of(schema.decode(null, payload, budget)))
+                .isPresent());
     }
 
     @ParameterizedTest

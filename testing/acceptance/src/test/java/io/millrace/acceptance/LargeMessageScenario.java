@@ -4,15 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.OutputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Batches of less than a megabyte that decompress to a large part of a node's heap, read over HTTP.
 @MillraceOnly("Kafka has no HTTP port")
@@ -33,6 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class LargeMessageScenario {
 
     private static final int MB = 1_000_000;
+    private static final List<Header> SHOWN = List.of(new RecordHeader("shown", new byte[] {1}));
 
     private final BrokerProcess node = BrokerProcess.start(
             Millrace.withHeap(256),
@@ -43,7 +50,7 @@ class LargeMessageScenario {
 
     @BeforeAll
     void writeAMessageThatIsTooLargeBetweenSmallMessages() {
-        topic = write(List.of("before", "x".repeat(55 * MB), "after"), List.of());
+        topic = write(List.of("before", "x".repeat(67 * MB), "after"), List.of());
     }
 
     @AfterAll
@@ -118,12 +125,151 @@ class LargeMessageScenario {
         var reads = new ArrayList<Callable<Boolean>>();
         for (int i = 0; i < 4; i++) {
             reads.add(() -> values(readWhenFree(large)).equals(List.of(value)));
-            // the search by time decompresses the message of 55 MB
+            // the search by time decompresses the message of 67 MB
             reads.add(() -> values(readWhenFree("topics/" + topic + "/messages?since=1000"))
                     .equals(List.of("before")));
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var read : threads.invokeAll(reads)) assertTrue(read.get());
+        }
+    }
+
+    /// ASCII, the euro sign and zeros, each more than release 0.5 has served.
+    @ParameterizedTest
+    @CsvSource({"120, 60, 1", "8364, 14, 3", "0, 11, 6"})
+    void aLargeMessageIsSentWithoutCopies(int character, int millions, int jsonBytes) throws Exception {
+        var name = write(List.of(Character.toString(character).repeat(millions * MB)), List.of());
+        TestTopics.setGroupConfig(node, name, "share.auto.offset.reset", "earliest");
+        var receive =
+                request("share-groups/" + name + "/receive").POST(BodyPublishers.ofString("{\"wait_ms\": 60000}"));
+
+        assertEquals(millions * jsonBytes, responseMb(request("topics/" + name + "/messages")));
+        assertEquals(millions * jsonBytes, responseMb(receive));
+    }
+
+    @Test
+    void aLargeDocumentIsSearchedByTextAndField() throws Exception {
+        var name = write(List.of("[" + "{\"a\":1},".repeat(4 * MB) + "{\"a\":\"last\"}]"), List.of());
+        assertEquals(40, responseMb(request("topics/" + name + "/search?text=LAST&field=a%3Dlast")));
+    }
+
+    @Test
+    void aLargeValueIsDecodedUnlessItsTreeExceedsTheHeap() throws Exception {
+        var schema = "{\"schemaType\": \"JSON\", \"schema\": \"{}\"}";
+        int id = SchemaRequests.id(SchemaRequests.post(node.httpUri("/subjects/any/versions"), schema));
+        var prefix = "\0\0\0\0" + (char) id;
+        var text = '"' + "x".repeat(16 * MB) + '"';
+        var name = write(List.of(prefix + text, prefix + "[" + "{\"a\":{}},".repeat(MB) + "1]"), List.of());
+        var messages = "topics/" + name + "/messages?decode=true&offset=";
+
+        assertEquals(
+                text.length(),
+                api.get(messages + 0).at("/decoded/0:0/value").asText().length());
+        var undecoded = api.get(messages + 1);
+        assertEquals(1, values(undecoded).size());
+        assertEquals(0, undecoded.at("/decoded").size());
+    }
+
+    @Test
+    void aLargeMessageInSnappyIsReadFromItsTopicAndFromAView() {
+        var name = TestTopics.create(node, "snappy", 1);
+        var view = createView(name);
+        var value = "s".repeat(15 * MB);
+        try (var producer = producer(Map.of("compression.type", "snappy"))) {
+            send(producer, name, List.of(value), SHOWN);
+            send(producer, name, List.of("hidden"), List.of());
+        }
+        assertTrue(values(api.get("topics/" + name + "/messages?max=1")).equals(List.of(value)));
+        assertTrue(values(api.get("topics/" + view + "/messages?timeout=60000")).equals(List.of(value)));
+    }
+
+    @Test
+    void aViewSkipsOnlyTheMessagesThatItSelects() {
+        var name = TestTopics.create(node, "source", 1);
+        var view = createView(name);
+        var value = "x".repeat(67 * MB);
+        try (var producer = producer(Map.of())) {
+            send(producer, name, List.of("before", value, "after"), SHOWN);
+            send(producer, name, List.of("hidden"), List.of());
+            producer.flush();
+            send(producer, name, List.of(value), List.of());
+            send(producer, name, List.of("last"), SHOWN);
+        }
+        var messages = "topics/" + view + "/messages?timeout=60000";
+        assertSkipped(api.get(messages + "&skip_too_large=true&max=2"));
+        assertEquals(List.of("last"), values(api.get(messages + "&offset=3")));
+    }
+
+    @Test
+    void aMessageOfAnAbortedTransactionIsNotRefused() {
+        var name = TestTopics.create(node, "transactions", 1);
+        var value = "c".repeat(5 * MB);
+        try (var producer = producer(Map.of("transactional.id", name))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            send(producer, name, List.of("x".repeat(67 * MB)), List.of());
+            producer.flush();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            send(producer, name, List.of(value), List.of());
+            producer.commitTransaction();
+        }
+        var read = api.get("topics/" + name + "/messages?group_id=committed&timeout=60000");
+        assertTrue(values(read).equals(List.of(value)));
+        assertEquals(2, read.at("/messages/0/offset").asLong());
+    }
+
+    @Test
+    void aDeadLetterSaysThatItsRecordWasTooLarge() {
+        var letters = "dlq.large";
+        api.expect(
+                201,
+                "POST",
+                "topics",
+                "{\"name\": \"%s\", \"config\": {\"errors.deadletterqueue.group.enable\": \"true\"}}"
+                        .formatted(letters));
+        Map.of(
+                        "share.auto.offset.reset",
+                        "earliest",
+                        "share.delivery.count.limit",
+                        "2",
+                        "errors.deadletterqueue.topic.name",
+                        letters,
+                        "errors.deadletterqueue.copy.record.enable",
+                        "false")
+                .forEach((setting, value) -> TestTopics.setGroupConfig(node, "failing", setting, value));
+        var worker = new HttpWorker(api, "failing", topic);
+        var body = "{\"topics\": [\"%s\"], \"max\": 10, \"wait_ms\": 500, \"lock_ms\": 3000}".formatted(topic);
+        Await.until("the reason in a dead letter", () -> {
+            worker.post(200, "receive", body);
+            return api.get("dlq/" + letters).toString().contains("too large for a worker over HTTP");
+        });
+    }
+
+    @Test
+    void aLargeDelayedMessageIsDelivered() throws Exception {
+        var name = TestTopics.create(node, "delayed", 1, Map.of("delivery.delay", "on", "delivery.delay.ms", "1000"));
+        try (var producer = producer(Map.of())) {
+            send(producer, name, List.of("x".repeat(64 * MB)), List.of());
+        }
+        assertEquals(64, responseMb(request("topics/" + name + "/messages?timeout=60000")));
+    }
+
+    private String createView(String source) {
+        var body = "{\"name\": \"%s.view\", \"config\": {\"view.source\": \"%s\", \"view.filter\": \"EXISTS shown\"}}";
+        api.expect(201, "POST", "topics", body.formatted(source, source));
+        return source + ".view";
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(node.httpUri("/api/v1/" + path));
+    }
+
+    private static long responseMb(HttpRequest.Builder request) throws Exception {
+        try (var client = HttpClient.newHttpClient();
+                var body = client.send(request.build(), BodyHandlers.ofInputStream())
+                        .body()) {
+            return body.transferTo(OutputStream.nullOutputStream()) / MB;
         }
     }
 
@@ -150,18 +296,28 @@ class LargeMessageScenario {
     /// Writes one batch to a new topic, and returns its name.
     private String write(List<String> values, List<Header> headers) {
         var name = TestTopics.create(node, "large", 1);
-        var settings = Map.<String, Object>of(
-                "compression.type", "zstd",
-                "linger.ms", 60_000,
-                "batch.size", 70 * MB,
-                "max.request.size", 70 * MB,
-                "buffer.memory", 140 * MB);
-        try (var producer = node.producer(settings)) {
-            for (var value : values) {
-                var _ = producer.send(new ProducerRecord<>(name, 0, "key", value, headers)); // the end offset tells
-            }
+        try (var producer = producer(Map.of())) {
+            send(producer, name, values, headers);
         }
         assertEquals(Map.of(0, (long) values.size()), TestTopics.endOffsets(node, name));
         return name;
+    }
+
+    private KafkaProducer<String, String> producer(Map<String, Object> changes) {
+        var settings = new HashMap<String, Object>(Map.of(
+                "compression.type", "zstd",
+                "linger.ms", 60_000,
+                "batch.size", 80 * MB,
+                "max.request.size", 80 * MB,
+                "buffer.memory", 160 * MB));
+        settings.putAll(changes);
+        return node.producer(settings);
+    }
+
+    private static void send(
+            KafkaProducer<String, String> producer, String name, List<String> values, List<Header> headers) {
+        for (var value : values) {
+            var _ = producer.send(new ProducerRecord<>(name, 0, "key", value, headers)); // the offsets tell
+        }
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Its methods throw a `KafkaException` if the records are malformed.
 public final class BatchMessages implements AutoCloseable {
 
-    /// A page with messages takes no more than this, as [MessageCost] counts: some 4 MiB of text.
+    /// A page with messages takes no more than this, as [MessageCost] counts: some 4 MiB of small messages.
     private static final long MAX_PAGE_BYTES = 16 << 20;
 
     /// What comes next in the batch.
@@ -74,10 +74,13 @@ public final class BatchMessages implements AutoCloseable {
     private Next read(RecordCursor records, ReadBudget budget, boolean isPageEmpty) {
         long offset = records.offset();
         long before = budget.usedBytes();
-        long bytes = MessageCost.atLeast(records.sizeBytes());
+        long decodingBytes = Math.max(0, budget.decodingBytes(records.sizeBytes()) - bufferBytes);
+        long bytes = Math.max(decodingBytes, MessageCost.atLeast(records.sizeBytes(), budget.largeCopies()));
         if (budget.allows(bufferBytes + bytes)) {
             if (!tryUse(budget, before + bytes, isPageEmpty)) return pageFull(offset, bytes);
-            bytes = records.applyToContent(MessageCost::ofRecord);
+            bytes = Math.max(
+                    decodingBytes,
+                    records.applyToContent(content -> MessageCost.ofRecord(content, budget.largeCopies())));
         }
         isAtRecord = false;
         if (!budget.allows(bufferBytes + bytes)) {

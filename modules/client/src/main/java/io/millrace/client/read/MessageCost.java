@@ -1,10 +1,13 @@
 package io.millrace.client.read;
 
+import static io.millrace.client.read.StoredMessage.MAX_COPIED_BYTES;
+
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /// How much heap a message takes until it is a part of a response in JSON: as bytes, as text, and twice as JSON.
-public final class MessageCost {
+/// A large key or value is sent from its bytes, so it costs only the `largeCopies` that the request has of them.
+final class MessageCost {
 
     /// The objects of a message, and its fields in JSON.
     private static final int MESSAGE_BYTES = 800;
@@ -29,26 +32,32 @@ public final class MessageCost {
     private MessageCost() {}
 
     /// The least for a record of this size.
-    static long atLeast(int recordBytes) {
-        return MESSAGE_BYTES + (long) MIN_COPIES * recordBytes;
+    static long atLeast(int recordBytes, int largeCopies) {
+        return MESSAGE_BYTES + (long) (recordBytes > MAX_COPIED_BYTES ? largeCopies : MIN_COPIES) * recordBytes;
     }
 
     /// @param content a record from the length of its key on
-    static long ofRecord(ByteBuffer content) {
+    static long ofRecord(ByteBuffer content, int largeCopies) {
         var rest = content.duplicate();
-        long bytes = MESSAGE_BYTES + ofBytes(takeField(rest)) + ofBytes(takeField(rest));
-        int headers = ByteUtils.readVarint(rest);
-        return bytes + (long) HEADER_BYTES * Math.clamp(headers, 0, rest.remaining()) + ofBytes(rest);
+        long bytes = MESSAGE_BYTES + ofField(takeField(rest), largeCopies) + ofField(takeField(rest), largeCopies);
+        // a header copies its value out of the record
+        for (int headers = ByteUtils.readVarint(rest); headers > 0; headers--)
+            bytes += HEADER_BYTES + ofBytes(takeField(rest)) + ofField(takeField(rest), Math.max(2, largeCopies));
+        return bytes;
     }
 
-    /// The same for a message that has been read.
-    public static long of(StoredMessage message) {
+    /// The same for a message that has been read, and is not copied again.
+    static long of(StoredMessage message) {
         long bytes = MESSAGE_BYTES;
-        if (message.key() != null) bytes += ofBytes(message.key());
-        if (message.value() != null) bytes += ofBytes(message.value());
+        if (message.key() != null) bytes += ofField(message.key(), 1);
+        if (message.value() != null) bytes += ofField(message.value(), 1);
         for (var header : message.headers())
-            bytes += HEADER_BYTES + (header.value() == null ? 0 : ofBytes(ByteBuffer.wrap(header.value())));
+            bytes += HEADER_BYTES + (header.value() == null ? 0 : ofField(ByteBuffer.wrap(header.value()), 1));
         return bytes;
+    }
+
+    private static long ofField(ByteBuffer bytes, int largeCopies) {
+        return bytes.remaining() > MAX_COPIED_BYTES ? (long) largeCopies * bytes.remaining() : ofBytes(bytes);
     }
 
     private static ByteBuffer takeField(ByteBuffer rest) {

@@ -20,6 +20,26 @@ public final class ReadBudget {
 
     public static final ScopedValue<ReadBudget> OF_REQUEST = ScopedValue.newInstance();
 
+    /// Larger messages are decoded one at a time, since their trees take many times their size.
+    public static final long MAX_DECODED_TOGETHER_BYTES =
+            Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+    /// What a request does with the bytes of a large message.
+    public enum Use {
+        /// It is done with them before it reads on.
+        PASS_ON(1),
+        /// It keeps them while it reads further messages.
+        COLLECT(2),
+        /// It may also put them into a new batch.
+        REWRITE(3);
+
+        private final int copies;
+
+        Use(int copies) {
+            this.copies = copies;
+        }
+    }
+
     /// A page up to this size needs no reservation, so large messages do not hold up the readers of small messages.
     static final long UNRESERVED_BYTES = 2 << 20;
 
@@ -50,6 +70,8 @@ public final class ReadBudget {
     private final @Nullable Pool pool;
 
     private final Set<MessageTooLarge> skipped = new LinkedHashSet<>();
+    private Use use = Use.REWRITE;
+    private boolean decodes;
     private boolean skipsTooLarge;
     private long usedBytes;
     private int reservedKib;
@@ -65,6 +87,30 @@ public final class ReadBudget {
 
     public static ReadBudget unlimited() {
         return new ReadBudget(null);
+    }
+
+    /// Lets a request that needs fewer copies than [Use#REWRITE] read larger messages.
+    public void expect(Use expected) {
+        use = expected;
+    }
+
+    /// Announces that the request decodes its messages.
+    public void expectDecoding() {
+        decodes = true;
+    }
+
+    int largeCopies() {
+        return use.copies;
+    }
+
+    /// The least to reserve for a message of this size. Only one request can have most of the pool.
+    long decodingBytes(long messageBytes) {
+        return pool != null && decodes && messageBytes > MAX_DECODED_TOGETHER_BYTES ? pool.maxBytes / 4 * 3 : 0;
+    }
+
+    /// What this request must reserve to respond with a message that it has collected.
+    public long costOf(StoredMessage message) {
+        return Math.max(MessageCost.of(message), decodingBytes(message.sizeBytes()));
     }
 
     /// Whether a page can ever take so much.

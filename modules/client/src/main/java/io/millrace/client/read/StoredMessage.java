@@ -23,6 +23,9 @@ public record StoredMessage(
         @Nullable ByteBuffer value,
         List<Header> headers) {
 
+    /// A response sends a larger key or value from its bytes. As JSON it could take six times their size.
+    public static final int MAX_COPIED_BYTES = 1 << 20;
+
     /// The memory of a header besides its name and value.
     private static final int HEADER_BYTES = 64;
 
@@ -65,6 +68,10 @@ public record StoredMessage(
     }
 
     private static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
-        return bytes == null ? null : ByteBuffer.wrap(Utils.toArray(bytes));
+        if (bytes == null) return null;
+        boolean fillsLargeArray = bytes.remaining() > MAX_COPIED_BYTES
+                && bytes.hasArray()
+                && bytes.remaining() > bytes.array().length / 8 * 7;
+        return fillsLargeArray ? bytes : ByteBuffer.wrap(Utils.toArray(bytes));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.http.schemas;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetterOrigin;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.schemas.SchemaStore.Lookup;
 import io.millrace.metadata.image.ClusterImage;
@@ -14,6 +15,7 @@ import io.millrace.registry.SchemaQuery;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.schema.RecordPart;
 import io.millrace.registry.schema.SchemaId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +30,8 @@ public final class SchemaRecordDecoder implements RecordDecoder {
     /// Data of other clients can begin like a schema id by chance, with a different one each time. Each is looked up.
     private static final int MAX_SCHEMAS = 50;
 
-    /// Larger data is not decoded: its tree takes many times its size.
-    private static final long MAX_BYTES = Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 128);
+    /// Enough for a usual key beside a value of any size.
+    private static final long MIN_DECODING_BYTES = 1 << 20;
 
     private final SchemaStore store;
     private final @Nullable AccessRules rules;
@@ -53,10 +55,19 @@ public final class SchemaRecordDecoder implements RecordDecoder {
             Function<SchemaId, SchemaAnswer> schemas =
                     id -> find(new SchemaQuery(producedTo(image, each.topic(), record), part, id), known, access);
             decoded.add(Optional.ofNullable(each.bytesOf(part))
-                    .filter(data -> data.remaining() <= MAX_BYTES)
-                    .flatMap(data -> decoding.decode(data, record.lastHeader(part.header()), schemas, _ -> {})));
+                    .flatMap(data -> decoding.decode(
+                            data, record.lastHeader(part.header()), schemas, _ -> {}, maxBytes(data, record))));
         }
         return decoded;
+    }
+
+    /// The heap for decoding a key or a value. A large key and a large value share it.
+    private static long maxBytes(ByteBuffer data, LogRecord record) {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        // this ends only a decoding that would exhaust the heap
+        if (record.sizeBytes() <= ReadBudget.MAX_DECODED_TOGETHER_BYTES) return heapBytes / 4 * 3;
+        long otherBytes = record.sizeBytes() - data.remaining();
+        return Math.max(MIN_DECODING_BYTES, heapBytes / 8 * 3 - 4 * otherBytes);
     }
 
     private SchemaAnswer find(SchemaQuery query, Map<SchemaQuery, SchemaAnswer> known, RegistryAccess access) {

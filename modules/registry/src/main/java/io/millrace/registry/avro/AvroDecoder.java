@@ -28,6 +28,11 @@ final class AvroDecoder {
     }
 
     JsonValue decode(Schema schema, PayloadReader reader) {
+        // the value of a union was counted as that of its branch
+        return schema.isUnion() ? read(schema, reader) : reader.budget().counted(read(schema, reader));
+    }
+
+    private JsonValue read(Schema schema, PayloadReader reader) {
         return switch (schema.getType()) {
             case NULL -> new JsonNull();
             case BOOLEAN -> readBoolean(reader);
@@ -75,7 +80,8 @@ final class AvroDecoder {
         var type = branches.get(readIndex(branches.size(), "types", reader));
         var value = decode(type, reader);
         reader.leave();
-        return isLossless ? UnionBranches.unambiguous(schema, type, value) : value;
+        var shown = isLossless ? UnionBranches.unambiguous(schema, type, value) : value;
+        return shown.equals(value) ? value : reader.budget().counted(shown);
     }
 
     private static int readIndex(int size, String what, PayloadReader reader) {
@@ -110,7 +116,7 @@ final class AvroDecoder {
         var members = new LinkedHashMap<String, JsonValue>();
         for (long count = readBlockLength(reader); count != 0; count = readBlockLength(reader)) {
             for (long entry = 0; entry < count; entry++) {
-                String key = reader.readText(reader.readZigzag());
+                String key = reader.budget().counted(reader.readText(reader.readZigzag()));
                 reader.enter(key);
                 members.put(key, decode(schema.getValueType(), reader));
                 reader.leave();

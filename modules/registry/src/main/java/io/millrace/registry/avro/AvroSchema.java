@@ -3,6 +3,7 @@ package io.millrace.registry.avro;
 import io.millrace.json.JsonValue;
 import io.millrace.json.JsonValue.JsonString;
 import io.millrace.json.JsonValues;
+import io.millrace.json.TreeBudget;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.EncodedRecord;
 import io.millrace.registry.schema.ParseResult;
@@ -18,6 +19,7 @@ import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.Incompatibility;
+import org.jspecify.annotations.Nullable;
 
 /// An Avro schema.
 public final class AvroSchema implements ParsedSchema {
@@ -138,12 +140,12 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     @Override
-    public DecodedRecord decode(byte[] payload) {
+    public DecodedRecord decode(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
         // Confluent's serializers write a schema that is only `bytes` without Avro's length.
         if (schema.getType() == Schema.Type.BYTES) {
             return new DecodedRecord.Decoded(new JsonString(new String(payload, StandardCharsets.ISO_8859_1)));
         }
-        return PayloadReader.decode(recordName(), payload, reader -> decoder.decode(schema, reader));
+        return PayloadReader.decode(recordName(), payload, budget, reader -> decoder.decode(schema, reader));
     }
 
     @Override

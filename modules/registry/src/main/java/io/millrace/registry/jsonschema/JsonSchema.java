@@ -5,6 +5,7 @@ import io.millrace.json.JsonValue;
 import io.millrace.json.JsonValue.JsonBoolean;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValues;
+import io.millrace.json.TreeBudget;
 import io.millrace.registry.jsonschema.bundle.SchemaBundle;
 import io.millrace.registry.jsonschema.compatibility.JsonSchemaCompatibility;
 import io.millrace.registry.jsonschema.compatibility.Tolerance;
@@ -111,8 +112,9 @@ public final class JsonSchema implements ParsedSchema {
 
     /// A stored record is shown even if a text is too long to be checked.
     @Override
-    public DecodedRecord decode(byte[] payload) {
-        return read(payload, value -> {
+    public DecodedRecord decode(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
+        return read(payload, budget, value -> {
+            budget.countCopy(value); // the validator has nodes of its own
             var checked = check(value);
             return checked.equals(RecordValidator.TEXT_TOO_LONG) ? new Decoded(value) : checked;
         });
@@ -120,16 +122,18 @@ public final class JsonSchema implements ParsedSchema {
 
     @Override
     public DecodedRecord validate(byte @Nullable [] restOfHeader, byte[] payload) {
-        return read(payload, this::check);
+        return read(payload, TreeBudget.UNLIMITED, this::check);
     }
 
-    private static DecodedRecord read(byte[] payload, Function<JsonValue, DecodedRecord> check) {
+    private static DecodedRecord read(byte[] payload, TreeBudget budget, Function<JsonValue, DecodedRecord> check) {
         JsonValue value;
         try {
-            value = JsonValues.parse(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(payload))
-                    .toString());
+            value = JsonValues.parse(
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(payload))
+                            .toString(),
+                    budget);
         } catch (CharacterCodingException _) {
             return new Mismatch("", "the text is not valid UTF-8");
         } catch (IllegalArgumentException e) {

@@ -91,7 +91,7 @@ final class ProtobufDecoder {
     }
 
     private JsonValue readValue(FieldType type, int number) {
-        return switch (type) {
+        var value = switch (type) {
             case ScalarType(var scalar) -> readScalar(scalar);
             case EnumType(var name) -> readEnum(types.enumeration(name));
             case GroupType(var name) -> readMessage(types.message(name), number);
@@ -99,6 +99,7 @@ final class ProtobufDecoder {
                 reader.readPart(reader.readVarint(), _ -> readMessage(types.message(name), 0));
             case MapType map -> reader.readPart(reader.readVarint(), _ -> readEntry(map));
         };
+        return reader.budget().counted(value);
     }
 
     private JsonValue readScalar(Scalar scalar) {
@@ -186,11 +187,11 @@ final class ProtobufDecoder {
             for (var entry : values == null ? List.<JsonValue>of() : values) {
                 if (entry instanceof JsonObject(var one)) entries.putAll(one);
             }
-            return new JsonObject(entries);
+            return reader.budget().counted(new JsonObject(entries));
         }
-        if (field.isRepeated()) return new JsonArray(values == null ? List.of() : values);
+        if (field.isRepeated()) return reader.budget().counted(new JsonArray(values == null ? List.of() : values));
         if (values != null) return values.getLast();
-        return field.hasPresence() ? null : defaultValue(field.type());
+        return field.hasPresence() ? null : reader.budget().counted(defaultValue(field.type()));
     }
 
     private JsonValue defaultValue(FieldType type) {

@@ -2,6 +2,7 @@ package io.millrace.registry.protobuf;
 
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import io.millrace.json.JsonValue;
+import io.millrace.json.TreeBudget;
 import io.millrace.registry.protobuf.ProtoCompiler.Compiled;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.EncodedRecord;
@@ -149,20 +150,20 @@ public final class ProtobufSchema implements ParsedSchema {
                 : List.of("the package is " + now + ", and that of the data is " + before);
     }
 
-    /// The record begins with the position of its message in the file.
+    /// The record, or the rest of its header, begins with the position of its message in the file.
     @Override
-    public DecodedRecord decode(byte[] payload) {
-        return PayloadReader.decode("", payload, reader -> readMessage(readMessageName(reader), reader));
-    }
-
-    @Override
-    public DecodedRecord decode(byte[] restOfHeader, byte[] payload) {
+    public DecodedRecord decode(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
+        if (restOfHeader == null)
+            return PayloadReader.decode("", payload, budget, reader -> readMessage(readMessageName(reader), reader));
         var both = ByteBuffer.allocate(restOfHeader.length + payload.length)
                 .put(restOfHeader)
                 .put(payload)
                 .array();
         return PayloadReader.decode(
-                "", both, reader -> readMessage(reader.readPart(restOfHeader.length, this::readMessageName), reader));
+                "",
+                both,
+                budget,
+                reader -> readMessage(reader.readPart(restOfHeader.length, this::readMessageName), reader));
     }
 
     /// Nothing in the JSON names its message, so it is the first one of the file.

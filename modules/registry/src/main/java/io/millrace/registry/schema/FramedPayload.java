@@ -1,5 +1,6 @@
 package io.millrace.registry.schema;
 
+import io.millrace.json.TreeBudget;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -52,10 +53,15 @@ public record FramedPayload(SchemaId id, @Nullable ByteBuffer restOfHeader, Byte
     /// @param schemas        what the id can stand for, at least one
     /// @param isFirstDefault whether the first is of the default context: then its match decides
     public DecodedRecord decode(List<ParsedSchema> schemas, boolean isFirstDefault) {
-        var result = decodeWith(schemas.getFirst());
+        return decode(schemas, isFirstDefault, TreeBudget.UNLIMITED);
+    }
+
+    /// The same within a budget.
+    public DecodedRecord decode(List<ParsedSchema> schemas, boolean isFirstDefault, TreeBudget budget) {
+        var result = decodeWith(schemas.getFirst(), budget);
         if (isFirstDefault && !(result instanceof Mismatch)) return result;
         for (var schema : schemas.subList(1, schemas.size())) {
-            if (!(decodeWith(schema) instanceof DecodedRecord.Decoded decoded)) continue;
+            if (!(decodeWith(schema, budget) instanceof DecodedRecord.Decoded decoded)) continue;
             if (!(result instanceof Mismatch) && !result.equals(decoded))
                 return new Mismatch(
                         "",
@@ -79,10 +85,8 @@ public record FramedPayload(SchemaId id, @Nullable ByteBuffer restOfHeader, Byte
         return first;
     }
 
-    private DecodedRecord decodeWith(ParsedSchema schema) {
-        return restOfHeader == null
-                ? schema.decode(bytes(payload))
-                : schema.decode(bytes(restOfHeader), bytes(payload));
+    private DecodedRecord decodeWith(ParsedSchema schema, TreeBudget budget) {
+        return schema.decode(restOfHeader == null ? null : bytes(restOfHeader), bytes(payload), budget);
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

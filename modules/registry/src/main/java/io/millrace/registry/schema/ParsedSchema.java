@@ -1,6 +1,7 @@
 package io.millrace.registry.schema;
 
 import io.millrace.json.JsonValue;
+import io.millrace.json.TreeBudget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +44,21 @@ public interface ParsedSchema {
     }
 
     /// Decodes what follows the schema id in a record, and checks it.
-    DecodedRecord decode(byte[] payload);
+    default DecodedRecord decode(byte[] payload) {
+        return decode(null, payload, TreeBudget.UNLIMITED);
+    }
 
     /// Decodes a key or value whose schema id is in a header.
     ///
     /// @param restOfHeader what follows the id there: Protobuf names the message with it
     default DecodedRecord decode(byte[] restOfHeader, byte[] payload) {
-        return decode(payload);
+        return decode(restOfHeader, payload, TreeBudget.UNLIMITED);
     }
+
+    /// The same within a budget.
+    ///
+    /// @param restOfHeader null if the schema id was before the payload
+    DecodedRecord decode(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget);
 
     /// Decodes a key or value that is yet to be stored: what cannot be checked does not match.
     ///

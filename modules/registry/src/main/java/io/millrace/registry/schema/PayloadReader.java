@@ -1,6 +1,7 @@
 package io.millrace.registry.schema;
 
 import io.millrace.json.JsonValue;
+import io.millrace.json.TreeBudget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -21,9 +22,11 @@ public final class PayloadReader {
 
     private final ByteBuffer bytes;
     private final FieldPath path = new FieldPath();
+    private final TreeBudget budget;
     private long valuesLeft;
 
-    private PayloadReader(byte[] payload) {
+    private PayloadReader(byte[] payload, TreeBudget budget) {
+        this.budget = budget;
         bytes = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
         valuesLeft = 1_000 + (long) MAX_VALUES_PER_BYTE * payload.length;
     }
@@ -31,8 +34,9 @@ public final class PayloadReader {
     /// Lets `decoder` read all of `payload`. Bytes that it leaves are a mismatch, too.
     ///
     /// @param name of the record, to begin the names of its fields with; may be empty
-    public static DecodedRecord decode(String name, byte[] payload, Function<PayloadReader, JsonValue> decoder) {
-        var reader = new PayloadReader(payload);
+    public static DecodedRecord decode(
+            String name, byte[] payload, TreeBudget budget, Function<PayloadReader, JsonValue> decoder) {
+        var reader = new PayloadReader(payload, budget);
         try {
             reader.enter(name);
             var value = decoder.apply(reader);
@@ -43,6 +47,11 @@ public final class PayloadReader {
         } catch (MalformedRecordException e) {
             return e.toMismatch();
         }
+    }
+
+    /// Counts the values that the decoder builds.
+    public TreeBudget budget() {
+        return budget;
     }
 
     /// Begins to read a field, an item or a branch. An empty name adds nothing to the field names in errors.

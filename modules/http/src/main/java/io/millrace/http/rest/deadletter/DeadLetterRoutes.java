@@ -5,6 +5,7 @@ import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.DeadLetterScan;
 import io.millrace.client.deadletter.DeadLetterSelection;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.message.MessageWriter;
@@ -59,8 +60,13 @@ public final class DeadLetterRoutes {
                 request.query().get("group"),
                 until.isEmpty() ? Long.MAX_VALUE : RequestTime.parse("until", until.get()));
         long max = request.number("max", 100, 1, MAX_MESSAGES);
+        var budget = ReadBudget.current();
+        budget.expect(ReadBudget.Use.COLLECT);
         var listing = scan(request).list(selection::selects, max, MAX_BYTES);
-        return RestResponse.json(200, out -> {
+        budget.await(listing.letters().stream()
+                .mapToLong(letter -> letter.record().sizeBytes())
+                .sum());
+        return RestResponse.ofMessages(out -> {
             out.startObject().field("topic", topic).startArray("dead_letters");
             for (var letter : listing.letters()) write(topic, letter, listing.knowsStates(), out);
             out.endArray().field("more", listing.hasMore()).endObject();
@@ -110,6 +116,7 @@ public final class DeadLetterRoutes {
 
     /// `POST dlq/{topic}/purge`: deletes dead letters, in each partition up to the first that has to stay.
     public static RestResponse purge(RestRequest request) throws Problem, IOException, InterruptedException {
+        ReadBudget.current().expect(ReadBudget.Use.PASS_ON);
         var topic = request.parameter("topic");
         var wanted = RequestJson.parse(request.body().array(), PURGE_EXAMPLE, Purge::read);
         var scan = scan(request);

@@ -23,8 +23,13 @@ public record DecodedMessages(
         var value = values.get(index);
         if (key.isEmpty() && value.isEmpty()) return;
         out.startObject(name);
-        key.ifPresent(json -> out.field("key", json));
-        value.ifPresent(json -> out.field("value", json));
+        key.ifPresent(json -> write(json, out.name("key")));
+        value.ifPresent(json -> write(json, out.name("value")));
         out.endObject();
+    }
+
+    private static void write(String text, JsonOutput out) {
+        if (text.length() > StoredMessage.MAX_COPIED_BYTES) out.deferredValue(text);
+        else out.value(text);
     }
 }

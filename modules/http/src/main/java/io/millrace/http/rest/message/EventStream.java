@@ -11,6 +11,7 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.StreamedBody;
 import io.millrace.json.JsonOutput;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -141,21 +142,43 @@ final class EventStream implements StreamedBody {
         return event.toByteArray();
     }
 
-    /// A value may have line breaks between its parts; each line is a field of its own.
     private static void writeEvent(String firstLine, Consumer<JsonOutput> content, OutputStream out)
             throws IOException {
         var json = new JsonOutput();
         content.accept(json);
-        byte[] data = json.toBytes();
         out.write(firstLine.getBytes(UTF_8));
-        for (int start = 0, end = 0; end <= data.length; end++) {
-            if (end < data.length && data[end] != '\r' && data[end] != '\n') continue;
-            out.write(DATA);
-            out.write(data, start, end - start);
-            if (end + 1 < data.length && data[end] == '\r' && data[end + 1] == '\n') end++;
-            start = end + 1;
-        }
+        out.write(DATA);
+        json.endTo(new DataLines(out));
         out.write(END_OF_EVENT);
+    }
+
+    /// A value may have line breaks between its parts; each line is a field of its own.
+    private static final class DataLines extends FilterOutputStream {
+
+        private byte previous;
+
+        DataLines(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
+
+        @Override
+        public void write(byte[] data, int first, int length) throws IOException {
+            int start = first;
+            for (int i = first; i < first + length; i++) {
+                if (data[i] == '\r' || data[i] == '\n') {
+                    out.write(data, start, i - start);
+                    if (data[i] == '\r' || previous != '\r') out.write(DATA);
+                    start = i + 1;
+                }
+                previous = data[i];
+            }
+            out.write(data, start, first + length - start);
+        }
     }
 
     @Override

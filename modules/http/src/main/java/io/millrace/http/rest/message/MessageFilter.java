@@ -1,9 +1,11 @@
 package io.millrace.http.rest.message;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.client.read.StoredMessage;
 import io.millrace.json.FieldFilter;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -30,6 +32,9 @@ record MessageFilter(
         long sinceMs,
         long endMs,
         @Nullable FieldFilter field) {
+
+    /// Longer text is searched piece by piece, so that it is not copied.
+    static final int PIECE_CHARS = 64 << 10;
 
     MessageFilter {
         text = text.toLowerCase(Locale.ROOT);
@@ -59,16 +64,17 @@ record MessageFilter(
     boolean matches(StoredMessage message, String decodedKey, String decodedValue) {
         return message.timestamp() >= sinceMs
                 && message.timestamp() < endMs
-                && (contains(message.key(), key) || lower(decodedKey).contains(key))
+                && (contains(message.key(), key) || contains(decodedKey, key))
                 && hasHeader(message.headers())
-                && (hasText(message)
-                        || lower(decodedKey).contains(text)
-                        || lower(decodedValue).contains(text))
+                && (hasText(message) || contains(decodedKey, text) || contains(decodedValue, text))
                 && hasField(message.value(), decodedValue);
     }
 
     private boolean hasField(@Nullable ByteBuffer value, String decoded) {
-        return field == null || (value != null && field.matches(decoded.isEmpty() ? Utils.utf8(value) : decoded));
+        if (field == null) return true;
+        if (value == null) return false;
+        if (!decoded.isEmpty()) return field.matches(decoded);
+        return value.remaining() > PIECE_CHARS ? field.matches(value) : field.matches(Utils.utf8(value));
     }
 
     private boolean hasText(StoredMessage message) {
@@ -92,7 +98,31 @@ record MessageFilter(
 
     private static boolean contains(@Nullable ByteBuffer bytes, String wanted) {
         if (wanted.isEmpty()) return true;
-        return bytes != null && lower(new String(Utils.toArray(bytes), UTF_8)).contains(wanted);
+        if (bytes == null) return false;
+        return bytes.remaining() > PIECE_CHARS
+                ? contains(Utf8Text.reader(bytes), wanted)
+                : contains(Utils.utf8(bytes), wanted);
+    }
+
+    private static boolean contains(String text, String wanted) {
+        return text.length() > PIECE_CHARS
+                ? contains(new StringReader(text), wanted)
+                : lower(text).contains(wanted);
+    }
+
+    private static boolean contains(Reader text, String wanted) {
+        var piece = new char[PIECE_CHARS];
+        var window = new StringBuilder();
+        try {
+            for (int length = text.read(piece); length >= 0; length = text.read(piece)) {
+                if (lower(window.append(piece, 0, length).toString()).contains(wanted)) return true;
+                // a match may begin in this piece and end in the next
+                window.delete(0, Math.max(0, window.length() - wanted.length()));
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String lower(String text) {

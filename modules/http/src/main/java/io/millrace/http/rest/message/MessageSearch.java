@@ -1,6 +1,6 @@
 package io.millrace.http.rest.message;
 
-import io.millrace.client.read.MessageCost;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicReader;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class MessageSearch {
     /// newer ones of other partitions.
     private static final int MAX_BYTES = 4 * MAX_FOUND_BYTES;
 
-    /// The most that the messages of a response take, as [MessageCost] counts; the next search finds the others.
+    /// The most that the messages of a response take, as [ReadBudget] counts; the next search finds the others.
     private static final long MAX_RESULT_COST = 4L * MAX_BYTES;
 
     /// The searches at the same time; further ones wait. They take at most an eighth of the heap.
@@ -224,7 +224,7 @@ final class MessageSearch {
         long cost = 0;
         for (var each : found) {
             var message = each.message();
-            cost += MessageCost.of(message);
+            cost += ReadBudget.current().costOf(message);
             if (messages.size() < max && (messages.isEmpty() || cost <= MAX_RESULT_COST)) messages.add(message);
             else if (order == Order.NEWEST) next.merge(message.partition(), message.offset() + 1, Math::max);
             else next.merge(message.partition(), message.offset(), Math::min);

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.read.StoredMessage;
 import io.millrace.json.JsonOutput;
+import io.millrace.json.JsonOutput.Form;
 import io.millrace.json.JsonText;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -76,6 +76,12 @@ public final class MessageWriter {
             out.nullField(name);
             return;
         }
+        if (bytes.remaining() > StoredMessage.MAX_COPIED_BYTES) {
+            if (!Utf8Text.isValid(bytes))
+                out.name(name).deferredValue(bytes, Form.BASE64).field(encodingName, BASE64);
+            else out.name(name).deferredValue(bytes, mayBeJson && JsonText.isJson(bytes) ? Form.JSON : Form.TEXT);
+            return;
+        }
         var text = decode(bytes);
         if (text == null) out.base64Field(name, Utils.toArray(bytes)).field(encodingName, BASE64);
         else if (mayBeJson && JsonText.isJson(text)) out.jsonField(name, text);
@@ -88,30 +94,28 @@ public final class MessageWriter {
         boolean isText = true;
         for (var header : message.headers()) {
             var bytes = header.value() == null ? null : ByteBuffer.wrap(header.value());
-            if (bytes != null && decode(bytes) == null) isText = false;
+            if (bytes != null && !Utf8Text.isValid(bytes)) isText = false;
             byName.computeIfAbsent(header.key(), _ -> new ArrayList<>()).add(bytes);
         }
         out.startObject("headers");
         for (var entry : byName.entrySet()) {
             var values = entry.getValue();
             if (values.size() == 1) {
-                writeHeader(entry.getKey(), values.getFirst(), isText, out);
+                writeHeader(values.getFirst(), isText, out.name(entry.getKey()));
                 continue;
             }
             out.startArray(entry.getKey());
-            for (var value : values) {
-                if (value == null) out.nullValue();
-                else out.value(headerText(value, isText));
-            }
+            for (var value : values) writeHeader(value, isText, out);
             out.endArray();
         }
         out.endObject();
         if (!isText) out.field("headers_encoding", BASE64);
     }
 
-    private static void writeHeader(String name, @Nullable ByteBuffer value, boolean isText, JsonOutput out) {
-        if (value == null) out.nullField(name);
-        else out.field(name, headerText(value, isText));
+    private static void writeHeader(@Nullable ByteBuffer value, boolean isText, JsonOutput out) {
+        if (value == null) out.nullValue();
+        else if (value.remaining() <= StoredMessage.MAX_COPIED_BYTES) out.value(headerText(value, isText));
+        else out.deferredValue(value, isText ? Form.TEXT : Form.BASE64);
     }
 
     private static String headerText(ByteBuffer value, boolean isText) {
@@ -124,11 +128,6 @@ public final class MessageWriter {
         var text = bytes.hasArray()
                 ? new String(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining(), UTF_8)
                 : new String(Utils.toArray(bytes), UTF_8);
-        if (text.indexOf(REPLACEMENT) < 0) return text;
-        try {
-            return UTF_8.newDecoder().decode(bytes.duplicate()).toString();
-        } catch (CharacterCodingException _) {
-            return null;
-        }
+        return text.indexOf(REPLACEMENT) < 0 || Utf8Text.isValid(bytes) ? text : null;
     }
 }

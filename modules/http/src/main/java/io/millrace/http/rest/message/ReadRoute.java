@@ -83,6 +83,8 @@ public final class ReadRoute implements Route {
             throw Problem.invalid(
                     "a stream has no decoded messages", "leave out decode, key_as and value_as, or the header Accept");
         if (request.flag("skip_too_large", false)) ReadBudget.current().skipTooLarge();
+        ReadBudget.current().expect(ReadBudget.Use.PASS_ON);
+        if (decoding(request) != null) ReadBudget.current().expectDecoding();
         var topic = PartitionLeaders.require(request.kafka(), request.parameter("topic"));
         if (group.isPresent()) {
             BrowserRequests.checkChange(request.headers());
@@ -130,7 +132,7 @@ public final class ReadRoute implements Route {
             var response = respond(request, topic, messages, source);
             if (!messages.isEmpty()) {
                 isOpen = false;
-                response = response.writtenBy(new PolledMessages(response.body().array(), source));
+                response = response.writtenBy(new PolledMessages(response, source));
             }
             return response.with("Set-Cookie", GroupMembers.setCookie(source.memberId()));
         } finally {
@@ -145,7 +147,7 @@ public final class ReadRoute implements Route {
             throws Problem, InterruptedException {
         var decoding = decoding(request);
         var decoded = decoding == null ? null : decoding.decode(topic, messages);
-        return RestResponse.json(200, out -> {
+        return RestResponse.ofMessages(out -> {
             out.startObject().startArray("messages");
             for (var message : messages) MessageWriter.write(topic, message, out);
             out.endArray().startObject("next_offsets");
@@ -161,18 +163,20 @@ public final class ReadRoute implements Route {
     /// The messages for a member of a group. If the client has gone, they are read again.
     private static final class PolledMessages implements StreamedBody {
 
-        private final byte[] json;
+        private final RestResponse response;
         private final MessageSource source;
         private boolean isSent;
 
-        PolledMessages(byte[] json, MessageSource source) {
-            this.json = json;
+        PolledMessages(RestResponse response, MessageSource source) {
+            this.response = response;
             this.source = source;
         }
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            StreamedBody.send(out, json);
+            var streamed = response.streamed();
+            if (streamed == null) StreamedBody.send(out, response.body().array());
+            else streamed.writeTo(out);
             isSent = true;
         }
 

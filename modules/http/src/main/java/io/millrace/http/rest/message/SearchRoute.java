@@ -1,6 +1,5 @@
 package io.millrace.http.rest.message;
 
-import io.millrace.client.read.MessageCost;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.PartitionSource;
 import io.millrace.client.read.ReadBudget;
@@ -82,11 +81,13 @@ public final class SearchRoute implements Route {
         var timeout = Duration.ofMillis(request.number("timeout", 0, 0, MAX_TIMEOUT_MS));
         var budget = ReadBudget.current();
         budget.skipTooLarge();
+        budget.expect(ReadBudget.Use.COLLECT);
+        budget.expectDecoding();
         var result =
                 timeout.isZero() ? search(request, topic, filter, max) : await(request, topic, filter, max, timeout);
-        budget.await(result.messages().stream().mapToLong(MessageCost::of).sum());
+        budget.await(result.messages().stream().mapToLong(budget::costOf).sum());
         var decoded = MessageDecoding.of(request, decoder).decode(topic.name(), result.messages());
-        return RestResponse.json(200, out -> {
+        return RestResponse.ofMessages(out -> {
             out.startObject().startArray("messages");
             for (var message : result.messages()) MessageWriter.write(topic.name(), message, false, out);
             out.endArray().startObject("next_offsets");

@@ -3,9 +3,11 @@ package io.millrace.http.rest.route;
 import com.sun.net.httpserver.HttpExchange;
 import io.millrace.client.FieldNames;
 import io.millrace.client.plan.Costs;
+import io.millrace.client.read.ReadBudget;
 import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -31,6 +33,31 @@ public record RestResponse(
     /// A response with a JSON document.
     public static RestResponse json(int status, Consumer<JsonOutput> content) {
         return of(status, JSON, content);
+    }
+
+    /// A JSON document with messages. Large messages are not copied, and stay in the [ReadBudget] until they are
+    /// sent.
+    public static RestResponse ofMessages(Consumer<JsonOutput> content) {
+        var json = new JsonOutput();
+        content.accept(json);
+        json.newLine();
+        if (!json.hasDeferredValues())
+            return new RestResponse(200, JSON, Map.of(), ByteBuffer.wrap(json.toBytes()), null);
+        return new RestResponse(200, JSON, Map.of(), ByteBuffer.allocate(0), new LargeDocument(json));
+    }
+
+    private record LargeDocument(JsonOutput json) implements StreamedBody {
+
+        @Override
+        public void writeTo(OutputStream client) throws IOException {
+            ReadBudget.current().releaseAllBut(json.heapBytes());
+            var out = StreamedBody.buffered(client);
+            json.endTo(out);
+            out.flush();
+        }
+
+        @Override
+        public void close() {}
     }
 
     /// @param document a tree of maps and lists

@@ -53,7 +53,11 @@ public final class ReceiveRoute implements Route {
         var group = ShareRequest.group(request);
         var bytes = ShareRequest.body(request, MAX_BODY_BYTES);
         var body = RequestJson.parse(bytes.length == 0 ? NO_FIELDS : bytes, EXAMPLE, json -> read(group, json));
-        ReadBudget.current().skipTooLarge();
+        boolean isDecoded = body.isDecoded() || MessageDecoding.isChosenBy(request);
+        var budget = ReadBudget.current();
+        budget.skipTooLarge();
+        budget.expect(ReadBudget.Use.PASS_ON);
+        if (isDecoded) budget.expectDecoding();
         var messages = receive(request, body.options());
         if (!messages.hasNext()) {
             messages.close();
@@ -62,9 +66,7 @@ public final class ReceiveRoute implements Route {
                 out.endObject();
             });
         }
-        return new ReceivedMessages(
-                        group, messages, body.isDecoded() || MessageDecoding.isChosenBy(request) ? decoding : null)
-                .respond();
+        return new ReceivedMessages(group, messages, isDecoded ? decoding : null).respond();
     }
 
     /// A queue that reads another topic has none with its own name. Its worker is told which topics to ask for.

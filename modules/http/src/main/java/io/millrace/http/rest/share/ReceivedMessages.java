@@ -59,7 +59,7 @@ final class ReceivedMessages implements StreamedBody {
     }
 
     private void writePage(OutputStream out) throws IOException {
-        out.write(json.takeBytes());
+        json.drainTo(out);
         messages.releasePage();
     }
 

@@ -47,6 +47,13 @@ class MessageFilterTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"needle,true", "needles,false"})
+    void aTextIsFoundAcrossThePiecesOfALargeValue(String text, boolean isFound) {
+        var filter = new MessageFilter(text, "", "", "", Long.MIN_VALUE, Long.MAX_VALUE, null);
+        assertEquals(isFound, filter.matches(MESSAGE, "", "x".repeat(MessageFilter.PIECE_CHARS - 5) + "NEEDLE"));
+    }
+
+    @ParameterizedTest
     @CsvSource({"1000,1001,true", "1001,2000,false", "0,1000,false"})
     void theEndIsExclusive(long sinceMs, long endMs, boolean isFound) {
         assertEquals(isFound, new MessageFilter("", "", "", "", sinceMs, endMs, null).matches(MESSAGE, "", ""));

@@ -8,6 +8,8 @@ import io.millrace.client.read.StoredMessage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonOutput;
 import io.millrace.json.JsonText;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -34,6 +36,28 @@ final class MessageWriterTest {
     private static String valueOf(String value) {
         var json = write(message(new byte[0], value.getBytes(UTF_8)));
         return json.substring(json.indexOf("\"value\":") + 8, json.indexOf(",\"headers\""));
+    }
+
+    @Test
+    void largeBytesAreWrittenLikeSmallBytes() {
+        int count = StoredMessage.MAX_COPIED_BYTES;
+        var text = "\"€\0".repeat(count);
+        assertTrue(valueOf(text).equals(JsonText.quote(text)));
+        var faces = "x😀".repeat(count);
+        assertTrue(JsonValues.parse(valueOf(faces)).equals(new JsonString(faces)));
+        var json = "[\"" + "abc".repeat(count) + "\",\n1.10]";
+        assertTrue(valueOf(json).equals(json));
+        assertTrue(valueOf(json + "]").equals(JsonText.quote(json + "]")));
+
+        var binary = new byte[count + 1];
+        binary[count] = (byte) 0xc3;
+        assertEquals(
+                writeEverywhere(NOT_TEXT).replace(JsonText.toBase64(NOT_TEXT), "..."),
+                writeEverywhere(binary).replace(JsonText.toBase64(binary), "..."));
+    }
+
+    private static String writeEverywhere(byte[] bytes) {
+        return write(message(bytes, bytes, new RecordHeader("a", bytes), new RecordHeader("a", bytes)));
     }
 
     @Test
