@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -253,6 +254,25 @@ class LargeMessageScenario {
             send(producer, name, List.of("x".repeat(64 * MB)), List.of());
         }
         assertEquals(64, responseMb(request("topics/" + name + "/messages?timeout=60000")));
+    }
+
+    @Test
+    void largeDelayedMessagesThatAreDueTogetherTakeTurns() throws Exception {
+        var names = IntStream.range(0, 6)
+                .mapToObj(_ -> TestTopics.create(node, "due", 1, Map.of("delivery.delay", "on")))
+                .toList();
+        var due = Long.toString(System.currentTimeMillis() + 8_000).getBytes(StandardCharsets.UTF_8);
+        try (var producer = producer(Map.of())) {
+            for (var name : names) {
+                send(producer, name, List.of("x".repeat(40 * MB)), List.of(new RecordHeader("deliver-at", due)));
+                producer.flush();
+            }
+        }
+        for (var name : names)
+            Await.until(
+                    "the delivery to " + name,
+                    () -> !TestTopics.readCommitted(node, name).isEmpty());
+        for (var name : names) assertEquals(40, responseMb(request("topics/" + name + "/messages")));
     }
 
     private String createView(String source) {

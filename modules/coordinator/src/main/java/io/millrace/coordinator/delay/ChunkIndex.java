@@ -206,6 +206,11 @@ final class ChunkIndex {
         return new OffsetRange(next.first, next.end);
     }
 
+    /// The size of the part that is being read, without compression; 0 for none.
+    long loadingBytes() {
+        return loading == null ? 0 : loading.sizeBytes;
+    }
+
     /// The part was read: the caller adds again when its records are due.
     void onLoaded() {
         if (loading != null) loading.onRead();

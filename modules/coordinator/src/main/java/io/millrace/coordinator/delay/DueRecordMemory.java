@@ -1,57 +1,82 @@
 package io.millrace.coordinator.delay;
 
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/// Limits the heap for records that are due soon or being delivered, for several logs. Belongs to one event loop.
+/// Limits the heap for records that are due soon or being delivered, for all logs of a node. Its event loops share
+/// it, so that only one large record at a time exceeds the limit.
 ///
-/// The [KeyFingerprints] of these logs may take a sixteenth more.
+/// The [KeyFingerprints] of these logs may take an eighth more.
 public final class DueRecordMemory {
 
     /// Records are delivered also on a node whose heap is full.
     private static final long MIN_BYTES = 2 << 20;
 
-    private static final int KEYS_DIVISOR = 16;
+    /// The rest of the free heap is for the last record, and for the batches that are built from the records.
+    private static final int FREE_HEAP_DIVISOR = 4;
+
+    private static final int KEYS_DIVISOR = 8;
+
+    /// A number of bytes. The runtime makes it atomic, since this module knows no threads.
+    @FunctionalInterface
+    public interface Counter {
+        long addAndGet(long bytes);
+    }
+
+    static final class LocalCounter implements Counter {
+        private long count;
+
+        @Override
+        public long addAndGet(long bytes) {
+            count += bytes;
+            return count;
+        }
+    }
 
     private final long maxBytes;
     private final LongSupplier freeBytes;
-    private long limitBytes;
-    private long usedBytes;
-    private long keyBytes;
+    private final Counter usedBytes;
+    private final Counter keyBytes;
 
-    /// With a fixed limit.
+    /// Written and read by all event loops.
+    private volatile long limitBytes;
+
+    /// With a fixed limit, for one thread.
     public DueRecordMemory(long maxBytes) {
-        this(maxBytes, () -> Long.MAX_VALUE);
+        this(maxBytes, () -> Long.MAX_VALUE, LocalCounter::new);
     }
 
-    /// @param freeBytes what partitions and the state of clients leave to this loop
-    public DueRecordMemory(long maxBytes, LongSupplier freeBytes) {
-        this.freeBytes = freeBytes;
+    /// @param freeBytes the heap that partitions and the state of clients leave
+    public DueRecordMemory(long maxBytes, LongSupplier freeBytes, Supplier<Counter> counters) {
         this.maxBytes = maxBytes;
-        this.limitBytes = maxBytes;
+        this.freeBytes = freeBytes;
+        this.usedBytes = counters.get();
+        this.keyBytes = counters.get();
+        adjustLimit();
     }
 
-    /// From now on takes at most two thirds of the free heap. Called periodically.
+    /// Lets the limit follow the free heap. Called periodically.
     public void adjustLimit() {
-        limitBytes = Math.min(maxBytes, Math.max(MIN_BYTES, freeBytes.getAsLong() / 3 * 2));
+        limitBytes = Math.min(maxBytes, Math.max(MIN_BYTES, freeBytes.getAsLong() / FREE_HEAP_DIVISOR));
     }
 
     /// @param bytes negative to give back memory
     void use(long bytes) {
-        usedBytes += bytes;
+        usedBytes.addAndGet(bytes);
     }
 
     boolean tryUseForKeys(long bytes) {
-        if (keyBytes + bytes > limitBytes / KEYS_DIVISOR) return false;
-        keyBytes += bytes;
-        return true;
+        if (keyBytes.addAndGet(bytes) <= limitBytes / KEYS_DIVISOR) return true;
+        releaseKeys(bytes);
+        return false;
     }
 
     void releaseKeys(long bytes) {
-        keyBytes -= bytes;
+        keyBytes.addAndGet(-bytes);
     }
 
     /// The part of the limit that is used, from 0; above 1 if the last record was larger than the rest.
     double usedPart() {
-        return (double) usedBytes / limitBytes;
+        return (double) usedBytes.addAndGet(0) / limitBytes;
     }
 }

@@ -42,6 +42,9 @@ final class LoadedRecords {
     /// What the records of this log take of it.
     private long usedBytes;
 
+    /// How much of that is reserved for the part of the log that is being read.
+    private long readBytes;
+
     LoadedRecords(DueRecordMemory memory) {
         this.memory = memory;
     }
@@ -49,6 +52,12 @@ final class LoadedRecords {
     private void use(long bytes) {
         usedBytes += bytes;
         memory.use(bytes);
+    }
+
+    /// Reserves memory for the part of the log that is read next; 0 when the read has ended.
+    void reserveForRead(long bytes) {
+        use(bytes - readBytes);
+        readBytes = bytes;
     }
 
     /// Gives back all memory. Nothing may be called afterwards.

@@ -342,9 +342,7 @@ class DelayScheduleTest extends DelayLogTest {
 
     @Test
     void aBurstIsDeliveredInLittleMemoryWhileTheHeapIsFull() {
-        var memory = new DueRecordMemory(128 << 20, () -> 0);
-        memory.adjustLimit();
-        schedule = new DelaySchedule(7, memory);
+        schedule = new DelaySchedule(7, new DueRecordMemory(128 << 20, () -> 0, DueRecordMemory.LocalCounter::new));
         schedule.onReplayed();
         var due = new long[100];
         Arrays.fill(due, NOW + 1);

@@ -42,7 +42,7 @@ final class DelayBatches {
         return builder;
     }
 
-    /// @param codec numbered as in [RecordBatch#codec]
+    /// @param codec numbered as in the attributes of a batch
     /// @return completes on the loop of `caller`
     Promise<ByteBuffer> build(Shard caller, BatchBuilder builder, int codec) {
         if (codec == NOT_COMPRESSED) return Promise.completed(builder.build());

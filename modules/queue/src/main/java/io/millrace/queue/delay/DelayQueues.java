@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The queues of one event loop: a [DelayQueue] for each partition of `__delayed_records` that belongs to the loop and
@@ -28,6 +29,7 @@ final class DelayQueues {
     /// The heap for records that are due soon, on all event loops together, if so much is free.
     private static final long DUE_RECORDS_BYTES = 128 << 20;
 
+    /// For each event loop.
     private static final long MIN_DUE_RECORDS_BYTES = 8 << 20;
 
     private final Shard shard;
@@ -43,16 +45,20 @@ final class DelayQueues {
 
     private boolean isClosed;
 
-    DelayQueues(Shard shard, Shards shards, ShardContext context, DueBatchWriter writer) {
+    DelayQueues(Shard shard, Shards shards, ShardContext context, DueBatchWriter writer, DueRecordMemory memory) {
         this.shard = shard;
         this.shards = shards;
         this.context = context;
         var reader = new RecordRangeReader(context.codecs().reader(), new ColdReads(FileTaskRunner.of(context)));
-        int loops = shards.all().size();
-        var memory = new DueRecordMemory(
-                Math.max(MIN_DUE_RECORDS_BYTES, DUE_RECORDS_BYTES / loops),
-                () -> shard.sharedHeap().freeBytes() / loops);
         this.dependencies = new DelayQueue.Dependencies(shard, reader, writer, memory, context.clock());
+    }
+
+    /// The memory that the queues of all event loops share.
+    static DueRecordMemory newMemory(Shards shards, ShardContext context) {
+        long maxBytes =
+                Math.max(DUE_RECORDS_BYTES, MIN_DUE_RECORDS_BYTES * shards.all().size());
+        return new DueRecordMemory(
+                maxBytes, context.metrics().sharedHeap()::freeBytes, () -> new AtomicLong()::addAndGet);
     }
 
     /// Those that run. Can be called by any thread.

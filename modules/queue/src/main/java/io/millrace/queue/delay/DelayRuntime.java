@@ -41,7 +41,8 @@ public final class DelayRuntime {
         this.queryClients = BrokerClients.perShard(context, shards, "queries about delayed records");
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
-        this.queues = new PerShard<>(shards, shard -> new DelayQueues(shard, shards, context, writer));
+        var memory = DelayQueues.newMemory(shards, context);
+        this.queues = new PerShard<>(shards, shard -> new DelayQueues(shard, shards, context, writer, memory));
         var topicCreator = new AutoTopicCreator(quorum, shards, configs, newIds);
         this.delayedRecords =
                 new DelayedRecordWriter(topicCreator, storeClients::of, batches, context.clock(), this::findQueue);

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,6 @@ public final class DelayedAppends implements PartitionExtension {
     private final ShardContext context;
     private final DelayedRecords delayedRecords;
     private final DelayedRecordMemory memory;
-    private final DelayedBatchLimit limit;
 
     /// By producer id. None is empty.
     private final Map<Long, Queue> queues = new LinkedHashMap<>();
@@ -79,25 +79,19 @@ public final class DelayedAppends implements PartitionExtension {
     /// meantime.
     private final Map<Long, Promise<Boolean>> stores = new HashMap<>();
 
-    private DelayedAppends(
-            Host host,
-            ShardContext context,
-            DelayedRecords delayedRecords,
-            DelayedRecordMemory memory,
-            DelayedBatchLimit limit) {
+    private DelayedAppends(Host host, ShardContext context, DelayedRecords delayedRecords, DelayedRecordMemory memory) {
         this.host = host;
         this.partition = host.partition();
         this.context = context;
         this.delayedRecords = delayedRecords;
         this.memory = memory;
-        this.limit = limit;
     }
 
     /// Creates this extension for the partitions of a node. The partitions of a shard share their memory limit.
     static Factory factory(ShardContext context, Shards shards, DelayedRecords delayedRecords) {
-        var memory = new PerShard<>(shards, _ -> new DelayedRecordMemory());
-        var limit = new DelayedBatchLimit(context.metrics().sharedHeap().heapBytes());
-        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()), limit);
+        var largeBatches = new Semaphore(1);
+        var memory = new PerShard<>(shards, _ -> new DelayedRecordMemory(largeBatches));
+        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()));
     }
 
     /// The extension of this partition.
@@ -126,7 +120,12 @@ public final class DelayedAppends implements PartitionExtension {
     @Override
     public BatchValidator.Result withhold(Valid valid, TopicConfig config, long nowMs) {
         return config.allowsDelays()
-                ? DelayedRecordSelection.select(valid, context.codecs(), config.delayMs(), nowMs, limit)
+                ? DelayedRecordSelection.select(
+                        valid,
+                        context.codecs(),
+                        config.delayMs(),
+                        nowMs,
+                        context.metrics().sharedHeap().heapBytes())
                 : valid;
     }
 

@@ -2,6 +2,7 @@ package io.millrace.queue.delay;
 
 import io.millrace.model.record.LogRecord;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 /// Limits the heap for delayed records that were taken out of their batches and are not stored yet. Belongs to the
 /// loop of a shard, and counts the records of all its partitions.
@@ -13,16 +14,24 @@ final class DelayedRecordMemory {
     /// What a record takes besides its contents.
     private static final int OVERHEAD_BYTES = 200;
 
+    private final Semaphore largeBatches;
     private long usedBytes;
+
+    /// @param largeBatches shared by all loops; a batch above the limit needs a permit
+    DelayedRecordMemory(Semaphore largeBatches) {
+        this.largeBatches = largeBatches;
+    }
 
     /// Returns false if there is not enough left. The first batch may be larger than the limit.
     boolean reserve(long bytes) {
         if (usedBytes > 0 && usedBytes + bytes > MAX_BYTES) return false;
+        if (bytes > MAX_BYTES && !largeBatches.tryAcquire()) return false;
         usedBytes += bytes;
         return true;
     }
 
     void release(long bytes) {
+        if (bytes > MAX_BYTES) largeBatches.release();
         usedBytes -= bytes;
     }
 

@@ -32,35 +32,37 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// from it.
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
+    /// The delayed records of a batch may take so much of the heap: they are in memory without compression when
+    /// they are stored and delivered. With the smallest heap, it covers the default limit for decompressed batches.
+    private static final int MAX_HEAP_PERCENT = 26;
+
     private final RecordBatch batch;
     private final long defaultDelayMs;
     private final long nowMs;
     private final BitSet kept = new BitSet();
     private final List<LogRecord> delayed = new ArrayList<>();
     private final List<RecordError> errors = new ArrayList<>();
-    private final DelayedBatchLimit limit;
-    private boolean isTooLarge;
-    private long lastDueMs;
+    private final long maxDelayedBytes;
     private long delayedBytes;
     private int index;
 
-    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, DelayedBatchLimit limit) {
-        this.limit = limit;
+    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long heapBytes) {
+        this.maxDelayedBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes * MAX_HEAP_PERCENT / 100;
         this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;
     }
 
+    /// @param heapBytes of the node; 0 for no limit
     /// @return the batch without its delayed records, or why it is refused
     static BatchValidator.Result select(
-            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, DelayedBatchLimit limit) {
+            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, long heapBytes) {
         var batch = valid.batch();
-        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, limit);
+        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, heapBytes);
         try {
             codecs.reader().read(batch, selection);
-            if (selection.isTooLarge || !selection.errors.isEmpty()) limit.onRefused(batch.crc());
             if (!selection.errors.isEmpty()) return selection.invalid();
-            if (selection.isTooLarge) return selection.tooLarge();
+            if (selection.delayedBytes > selection.maxDelayedBytes) return selection.tooLarge();
             if (selection.delayed.isEmpty()) return valid;
             var rest = selection.kept.isEmpty()
                     ? batch.withoutRecords()
@@ -85,26 +87,24 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     }
 
     private void delay(LogRecord record, long timeMs) {
-        if (admit(record, timeMs)) delayed.add(dueAt(record.detachedFrom(batch), timeMs));
+        if (admit(record)) delayed.add(dueAt(record.detachedFrom(batch), timeMs));
     }
 
     private void cancel(LogRecord cancellation) {
-        if (admit(cancellation, nowMs)) delayed.add(cancellation.copy());
+        if (admit(cancellation)) delayed.add(cancellation.copy());
     }
 
     /// Counts a record that is to be stored. False if the batch is too large with it.
-    private boolean admit(LogRecord record, long dueMs) {
+    private boolean admit(LogRecord record) {
         delayedBytes += record.sizeBytes();
-        lastDueMs = Math.max(lastDueMs, dueMs);
-        isTooLarge = isTooLarge || !limit.admit(batch.crc(), delayedBytes, lastDueMs, nowMs);
-        return !isTooLarge;
+        return delayedBytes <= maxDelayedBytes;
     }
 
     private BatchValidator.Invalid tooLarge() {
         return new BatchValidator.Invalid(
                 Errors.MESSAGE_TOO_LARGE,
-                "the delayed records of the batch have %d bytes without compression, but the heap of the node allows %s"
-                        .formatted(delayedBytes, limit.describe(delayedBytes)));
+                "the delayed records of the batch have %d bytes without compression, but the heap of the node allows %d"
+                        .formatted(delayedBytes, maxDelayedBytes));
     }
 
     /// Whether a record with this due time keeps its place in the batch.

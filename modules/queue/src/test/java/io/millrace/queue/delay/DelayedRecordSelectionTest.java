@@ -20,30 +20,12 @@ import org.junit.jupiter.api.Test;
 class DelayedRecordSelectionTest {
 
     private static BatchValidator.Result select(long delayMs, long heapBytes) {
-        return select(delayMs, new DelayedBatchLimit(heapBytes), 5);
-    }
-
-    /// The records of the batch have 1,000 bytes.
-    private static BatchValidator.Result select(long delayMs, DelayedBatchLimit limit, long nowMs) {
         var reader = new KafkaRecordReader(1 << 20);
         var scanners = new RecordScannerPool(KafkaBatchDecompressor::new);
         var codecs = new BatchCodecs(reader, new KafkaBatchCompressor(reader), new KafkaBatchFilter(reader), scanners);
-        var record = LogRecord.of(nowMs, null, ByteBuffer.allocate(500));
+        var record = LogRecord.of(5, null, ByteBuffer.allocate(500));
         var batch = new RecordBatch(new BatchBuilder().add(record).add(record).build(), 0);
-        return DelayedRecordSelection.select(new BatchValidator.Valid(batch, List.of()), codecs, delayMs, nowMs, limit);
-    }
-
-    @Test
-    void onlyOneBatchAboveAnEighthOfTheHeapWaitsAtATime() {
-        var limit = new DelayedBatchLimit(7_999);
-        long freeMs = 60_005 + DelayedBatchLimit.DELIVERY_MS;
-        assertInstanceOf(BatchValidator.Valid.class, select(60_000, limit, 5));
-        assertInstanceOf(BatchValidator.Valid.class, select(60_000, limit, 5), "a retry");
-        assertInstanceOf(BatchValidator.Invalid.class, select(60_000, limit, freeMs - 1));
-        assertInstanceOf(BatchValidator.Valid.class, select(60_000, limit, freeMs));
-
-        var larger = new DelayedBatchLimit(8_000);
-        for (long nowMs : List.of(5L, 6L)) assertInstanceOf(BatchValidator.Valid.class, select(60_000, larger, nowMs));
+        return DelayedRecordSelection.select(new BatchValidator.Valid(batch, List.of()), codecs, delayMs, 5, heapBytes);
     }
 
     @Test
