@@ -171,7 +171,7 @@ public sealed interface Failure {
     record NoMemory() implements Failure {
         @Override
         public String detail() {
-            return "other requests take all memory for messages";
+            return "other requests, partitions and groups take all memory for messages";
         }
     }
 

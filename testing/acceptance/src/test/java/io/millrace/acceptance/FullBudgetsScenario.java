@@ -10,6 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +47,7 @@ class FullBudgetsScenario {
     private static final int WIDE_PARTITIONS = 14_000;
 
     /// Their logs do not fit beside the state of clients.
-    private static final int WRITTEN_PARTITIONS = 8_000;
+    private static final int WRITTEN_PARTITIONS = 6_000;
 
     private static final int PARTITIONS_PER_TOPIC = 1_000;
 
@@ -51,6 +55,7 @@ class FullBudgetsScenario {
     private Path directory;
 
     private final int port = Ports.free();
+    private final int httpPort = Ports.free();
     private final String bootstrap = "127.0.0.1:" + port;
 
     @Test
@@ -66,6 +71,7 @@ class FullBudgetsScenario {
             for (var topic : wideTopics(WIDE_PARTITIONS))
                 get(admin.createTopics(List.of(new NewTopic(topic, PARTITIONS_PER_TOPIC, (short) 1)))
                         .all());
+            writeALargeRecord(admin);
             var flood = new StateFlood(rpc, topicId);
             var accepted = List.of(
                     flood.shareGroups(),
@@ -79,6 +85,7 @@ class FullBudgetsScenario {
             assertTrue(groups(admin).size() > 2_000, () -> "dormant partitions take little memory: " + accepted);
             assertRefusesPartitions(admin);
             assertRefusesAQueue(admin);
+            assertRefusesTheLargeRecordOverHttp();
             writeToWideTopics();
             assertServes(rpc, 1);
             stored = stored(admin);
@@ -93,6 +100,34 @@ class FullBudgetsScenario {
             var expected = IntStream.range(0, PARTITIONS_PER_TOPIC).mapToObj(index -> topic + "/" + index);
             var read = TestTopics.values(bootstrap, topic).stream();
             assertEquals(expected.sorted().toList(), read.sorted().toList());
+        }
+    }
+
+    private void writeALargeRecord(Admin admin) throws Exception {
+        get(admin.createTopics(List.of(new NewTopic("large", 1, (short) 1))).all());
+        var settings = Map.<String, Object>of(
+                "bootstrap.servers",
+                bootstrap,
+                "enable.idempotence",
+                false,
+                "compression.type",
+                "zstd",
+                "max.request.size",
+                64 << 20,
+                "buffer.memory",
+                64 << 20);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("large", "x".repeat(55_000_000))).get();
+        }
+    }
+
+    private void assertRefusesTheLargeRecordOverHttp() throws Exception {
+        var uri = URI.create("http://127.0.0.1:%d/api/v1/topics/large/messages".formatted(httpPort));
+        try (var client = HttpClient.newHttpClient()) {
+            assertEquals(
+                    503,
+                    client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
+                            .statusCode());
         }
     }
 
@@ -131,7 +166,7 @@ class FullBudgetsScenario {
                 partition.idle.ms=600000
                 group.consumer.session.timeout.ms=600000
                 group.consumer.max.session.timeout.ms=600000
-                """.formatted(bootstrap, Ports.free(), directory.resolve("data"));
+                """.formatted(bootstrap, httpPort, directory.resolve("data"));
         return Millrace.start(directory, settings, "-Xmx256m");
     }
 

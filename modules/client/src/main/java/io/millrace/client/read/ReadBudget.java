@@ -3,6 +3,7 @@ package io.millrace.client.read;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.Failure.MessageTooLarge;
+import io.millrace.model.metrics.SharedHeap;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,13 +53,26 @@ public final class ReadBudget {
     /// The memory that all requests of a node share. Any thread may use it.
     public static final class Pool {
 
+        /// This part of the pool is available even if partitions and the state of clients fill the heap.
+        private static final int GUARANTEED_DIVISOR = 8;
+
+        private final SharedHeap heap;
         private final Semaphore freeKib;
         private final long maxBytes;
 
-        public Pool(long maxBytes) {
+        public Pool(long maxBytes, SharedHeap heap) {
             int kib = (int) Math.min(Integer.MAX_VALUE, maxBytes >> 10);
+            this.heap = heap;
             this.freeKib = new Semaphore(kib, true);
             this.maxBytes = (long) kib << 10;
+        }
+
+        /// Gives back what was just reserved, and returns false, if the heap does not have all that is reserved.
+        private boolean confirm(int kib) {
+            long reservedBytes = maxBytes - ((long) freeKib.availablePermits() << 10);
+            if (reservedBytes <= maxBytes / GUARANTEED_DIVISOR || !heap.isFullWith(reservedBytes)) return true;
+            freeKib.release(kib);
+            return false;
         }
 
         public ReadBudget newBudget() {
@@ -127,6 +141,7 @@ public final class ReadBudget {
         int missingKib = kibFor(bytes) - reservedKib;
         if (pool != null && missingKib > 0) {
             if (pool.freeKib.hasQueuedThreads() || !pool.freeKib.tryAcquire(missingKib)) return false;
+            if (!pool.confirm(missingKib)) return false;
             reservedKib += missingKib;
         }
         usedBytes = bytes;
@@ -143,7 +158,7 @@ public final class ReadBudget {
         usedBytes = 0;
         if (pool == null || kib <= reservedKib) return;
         release();
-        if (!pool.freeKib.tryAcquire(kib, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS))
+        if (!pool.freeKib.tryAcquire(kib, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS) || !pool.confirm(kib))
             throw new ClientException(new Failure.NoMemory());
         reservedKib = kib;
     }

@@ -88,8 +88,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
     private final RouteTable routes = new RouteTable();
     private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
     private final RequestBodies bodies = new RequestBodies(MAX_BODY_BYTES, bodyPermits);
-    private final ReadBudget.Pool readMemory =
-            new ReadBudget.Pool(Runtime.getRuntime().maxMemory() / 4);
+    private final ReadBudget.Pool readMemory;
     private final int maxRequests;
     private final Semaphore requestPermits;
 
@@ -103,6 +102,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
             int maxRequests) {
         this.sessions = sessions;
         this.metrics = new MetricsRoutes(metrics.own(), metrics.others());
+        this.readMemory = new ReadBudget.Pool(Runtime.getRuntime().maxMemory() / 4, metrics.heap());
         this.maxRequests = maxRequests;
         this.requestPermits = new Semaphore(maxRequests);
         var waitPermits = new Semaphore(maxRequests - maxRequests / 10); // the others do not wait

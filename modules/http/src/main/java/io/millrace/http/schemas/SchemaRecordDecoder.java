@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes keys and values with the schemas of the registry. Any thread may use it.
@@ -32,6 +33,14 @@ public final class SchemaRecordDecoder implements RecordDecoder {
 
     /// Enough for a usual key beside a value of any size.
     private static final long MIN_DECODING_BYTES = 1 << 20;
+
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    /// The tree of a value can take hundreds of times its size, so larger values are decoded one at a time.
+    private static final long MAX_CONCURRENT_BYTES = HEAP_BYTES / 4096;
+
+    /// Held by the request that decodes a larger value.
+    private final Object largeValueLock = new Object();
 
     private final SchemaStore store;
     private final @Nullable AccessRules rules;
@@ -55,19 +64,29 @@ public final class SchemaRecordDecoder implements RecordDecoder {
             Function<SchemaId, SchemaAnswer> schemas =
                     id -> find(new SchemaQuery(producedTo(image, each.topic(), record), part, id), known, access);
             decoded.add(Optional.ofNullable(each.bytesOf(part))
-                    .flatMap(data -> decoding.decode(
-                            data, record.lastHeader(part.header()), schemas, _ -> {}, maxBytes(data, record))));
+                    .flatMap(data -> withinHeap(
+                            data,
+                            record,
+                            maxBytes -> decoding.decode(
+                                    data, record.lastHeader(part.header()), schemas, _ -> {}, maxBytes))));
         }
         return decoded;
     }
 
+    private Optional<String> withinHeap(ByteBuffer data, LogRecord record, LongFunction<Optional<String>> decode) {
+        if (data.remaining() <= MAX_CONCURRENT_BYTES) return decode.apply(maxBytes(data, record));
+        synchronized (largeValueLock) {
+            long freeBytes = Math.max(HEAP_BYTES / 32, store.sharedHeap().freeBytes());
+            return decode.apply(Math.min(freeBytes, maxBytes(data, record)));
+        }
+    }
+
     /// The heap for decoding a key or a value. A large key and a large value share it.
     private static long maxBytes(ByteBuffer data, LogRecord record) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
         // this ends only a decoding that would exhaust the heap
-        if (record.sizeBytes() <= ReadBudget.MAX_DECODED_TOGETHER_BYTES) return heapBytes / 4 * 3;
+        if (record.sizeBytes() <= ReadBudget.MAX_DECODED_TOGETHER_BYTES) return HEAP_BYTES / 4 * 3;
         long otherBytes = record.sizeBytes() - data.remaining();
-        return Math.max(MIN_DECODING_BYTES, heapBytes / 8 * 3 - 4 * otherBytes);
+        return Math.max(MIN_DECODING_BYTES, HEAP_BYTES / 8 * 3 - 4 * otherBytes);
     }
 
     private SchemaAnswer find(SchemaQuery query, Map<SchemaQuery, SchemaAnswer> known, RegistryAccess access) {

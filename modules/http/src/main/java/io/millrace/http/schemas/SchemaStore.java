@@ -165,6 +165,10 @@ public final class SchemaStore {
         shared.track(() -> storedBytes);
     }
 
+    SharedHeap sharedHeap() {
+        return heap;
+    }
+
     /// Answers a request to the REST API. If it changes something, the change is committed, and later requests to
     /// any node see it.
     public RegistryReply handle(RegistryRequest request, RegistryAccess access) throws InterruptedException {
