@@ -147,6 +147,13 @@ public final class ErrorExplanation {
                         "a login with Kerberos needs the name of the service",
                         "add to --command-config: sasl.kerberos.service.name=kafka, or another sasl.mechanism than GSSAPI",
                         e);
+            // Kafka's clients do not expect this error from a coordinator, and pass on only its text
+            case KafkaException e
+            when messageOf(e).contains(Errors.POLICY_VIOLATION.message()) ->
+                CommandException.failed(
+                        "the cluster refuses the request, usually because a memory budget is full: " + messageOf(e),
+                        "for the cause, type: millrace why GROUP",
+                        e);
             case FileSystemException e when e.getFile() != null -> ofFile(e, Path.of(e.getFile()));
             case IOException e -> CommandException.failed(messageOf(e), null, e);
             default ->
