@@ -36,9 +36,11 @@ class Kind:
     name = label = ""
     count = 0  # N
     heap_bytes = 0  # that one object may take
+    idle_us = 0  # a second, that the metrics of one object may take
     heap = "256m"
     settings = ()
     start_growth = CONSTANT
+    settling_s, idle_s = 0, IDLE_S  # for which periodic work follows a start, and its period
     is_in_metadata = False  # then a start after a crash, which reads the metadata log, is measured too
     operations = ()
 
@@ -144,7 +146,8 @@ def _measure(kind):
     if kind.is_in_metadata:
         figures["crash_start_s"] = _restart(kind, signal.SIGKILL)
     figures["start_s"] = _restart(kind, signal.SIGTERM)
-    idle_s = cluster.options.seconds(IDLE_S)
+    time.sleep(cluster.options.seconds(kind.settling_s))
+    idle_s = cluster.options.seconds(kind.idle_s)
     figures["idle_ms"] = _cpu_ms(cluster, lambda: time.sleep(idle_s)) / idle_s
     for index, operation in enumerate(kind.operations):
         figures[f"operation_{index}_ms"] = _operation_ms(kind, operation)
@@ -204,7 +207,7 @@ def _lines(kind, results):
     rows = [("live heap, MB", "heap_mb", 1, HEAP_NOISE_MB + 9 * count * kind.heap_bytes / 1e6),
             *((f"{operation.label}, CPU ms", f"operation_{index}_ms", operation.growth, OPERATION_NOISE_MS)
               for index, operation in enumerate(kind.operations)),
-            ("idle, CPU ms a second", "idle_ms", 1, IDLE_NOISE_MS),
+            ("idle, CPU ms a second", "idle_ms", 1, IDLE_NOISE_MS + 9 * count * kind.idle_us / 1000),
             ("a start, CPU s", "start_s", kind.start_growth, 0),
             ("a start after a crash, CPU s", "crash_start_s", kind.start_growth, 0)]
     for description, figure, factor, margin in rows:

@@ -117,6 +117,7 @@ class Acls(Kind):
 class Groups(Kind):
     name, label, count, heap_bytes = "groups", "abandoned groups with 12 offsets", 2000, 1500
     partitions = 12
+    settling_s, idle_s = 25, 20  # the first rounds of the lag metrics create their series
 
     def prepare(self):
         self.topic = self.cluster.create_topic(self.partitions)
@@ -139,8 +140,10 @@ class Groups(Kind):
 
 
 class ShareGroups(Groups):
-    name, label, count, heap_bytes = "share_groups", "abandoned share groups with 5 partitions", 200, 4000
-    partitions = 5
+    name, label, count, heap_bytes = "share_groups", "abandoned share groups with 5 partitions", 200, 8000
+    partitions = 5  # each with a state and a lag series
+    idle_s = 60  # in which 1,000 queues are counted once
+    idle_us = 25
 
     def create(self, groups):
         objects.start_share_groups(self.connection, groups, self.topic, self.partitions)
