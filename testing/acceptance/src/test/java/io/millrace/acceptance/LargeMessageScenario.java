@@ -138,7 +138,7 @@ class LargeMessageScenario {
     /// ASCII, the euro sign and zeros, each more than release 0.5 has served.
     @ParameterizedTest
     @CsvSource({"120, 60, 1", "8364, 14, 3", "0, 11, 6"})
-    void aLargeMessageIsSentWithoutCopies(int character, int millions, int jsonBytes) throws Exception {
+    void aLargeMessageIsSentWithoutCopies(int character, int millions, long jsonBytes) throws Exception {
         var name = write(List.of(Character.toString(character).repeat(millions * MB)), List.of());
         TestTopics.setGroupConfig(node, name, "share.auto.offset.reset", "earliest");
         var receive =
@@ -276,8 +276,9 @@ class LargeMessageScenario {
     }
 
     private String createView(String source) {
-        var body = "{\"name\": \"%s.view\", \"config\": {\"view.source\": \"%s\", \"view.filter\": \"EXISTS shown\"}}";
-        api.expect(201, "POST", "topics", body.formatted(source, source));
+        var body = "{\"name\": \"%s.view\", \"config\": {\"view.source\": \"%s\", \"view.filter\": \"EXISTS shown\"}}"
+                .formatted(source, source);
+        api.expect(201, "POST", "topics", body);
         return source + ".view";
     }
 

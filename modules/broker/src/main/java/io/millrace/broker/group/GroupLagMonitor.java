@@ -254,7 +254,7 @@ final class GroupLagMonitor {
         });
     }
 
-    /// A dormant partition wakes once for each offset at which a group stays behind, unless clients need the memory.
+    /// A dormant partition wakes once for each offset at which a group stays behind, unless the heap is full.
     private Promise<List<Long>> wakeAndLookUp(Shard owner, List<PartitionLag> requested) {
         if (owner.sharedHeap().isFullWith(0)) return lookUpTimestamps(owner, requested);
         var opened = requested.stream()

@@ -67,6 +67,7 @@ public record StoredMessage(
         return new StoredMessage(partition, offset, timestamp, copy(key), copy(value), copies);
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // only the length of the whole array matters
     private static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
         if (bytes == null) return null;
         boolean fillsLargeArray = bytes.remaining() > MAX_COPIED_BYTES

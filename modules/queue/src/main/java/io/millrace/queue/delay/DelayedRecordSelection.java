@@ -33,7 +33,7 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
     /// The delayed records of a batch may take so much of the heap: they are in memory without compression when
-    /// they are stored and delivered. With the smallest heap, it covers the default limit for decompressed batches.
+    /// they are stored and delivered. With the smallest heap, that is the default limit for a batch.
     private static final int MAX_HEAP_PERCENT = 26;
 
     private final RecordBatch batch;
