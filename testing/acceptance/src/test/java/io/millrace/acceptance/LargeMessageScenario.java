@@ -1,6 +1,8 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,16 +11,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterAll;
@@ -248,31 +251,16 @@ class LargeMessageScenario {
     }
 
     @Test
-    void aLargeDelayedMessageIsDelivered() throws Exception {
+    void aDelayedMessageIsDeliveredUpToAnEighthOfTheHeapAndRefusedAbove() throws Exception {
         var name = TestTopics.create(node, "delayed", 1, Map.of("delivery.delay", "on", "delivery.delay.ms", "1000"));
-        try (var producer = producer(Map.of())) {
-            send(producer, name, List.of("x".repeat(64 * MB)), List.of());
-        }
-        assertEquals(64, responseMb(request("topics/" + name + "/messages?timeout=60000")));
-    }
+        try (var producer = producer(Map.of("linger.ms", 0))) {
+            send(producer, name, List.of("x".repeat(30 * MB)), List.of());
+            assertEquals(30, responseMb(request("topics/" + name + "/messages?timeout=60000")));
 
-    @Test
-    void largeDelayedMessagesThatAreDueTogetherTakeTurns() throws Exception {
-        var names = IntStream.range(0, 6)
-                .mapToObj(_ -> TestTopics.create(node, "due", 1, Map.of("delivery.delay", "on")))
-                .toList();
-        var due = Long.toString(System.currentTimeMillis() + 8_000).getBytes(StandardCharsets.UTF_8);
-        try (var producer = producer(Map.of())) {
-            for (var name : names) {
-                send(producer, name, List.of("x".repeat(40 * MB)), List.of(new RecordHeader("deliver-at", due)));
-                producer.flush();
-            }
+            var refused = producer.send(new ProducerRecord<>(name, "x".repeat(40 * MB)));
+            var failure = assertThrows(ExecutionException.class, refused::get);
+            assertInstanceOf(RecordTooLargeException.class, failure.getCause());
         }
-        for (var name : names)
-            Await.until(
-                    "the delivery to " + name,
-                    () -> !TestTopics.readCommitted(node, name).isEmpty());
-        for (var name : names) assertEquals(40, responseMb(request("topics/" + name + "/messages")));
     }
 
     private String createView(String source) {

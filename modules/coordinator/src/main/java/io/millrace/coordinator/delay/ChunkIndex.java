@@ -4,6 +4,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a log of delayed records, in its order.
@@ -191,24 +192,21 @@ final class ChunkIndex {
 
     /// The part to read next: the one with the record that is due first, if that is before `timeMs`. Then
     /// [#onLoaded] or [#onNotLoaded] must be called.
+    ///
+    /// @param reserve tries to reserve memory for the size of the part without compression
     @Nullable
-    OffsetRange nextToLoad(long timeMs) {
+    OffsetRange nextToLoad(long timeMs, LongPredicate reserve) {
         if (loading != null || nextDueMs > timeMs) return null;
         LogChunk next = null;
         for (var chunk : chunks.values())
             if (!chunk.isMoving && (next == null || chunk.nextDueMs < next.nextDueMs)) next = chunk;
         nextDueMs = next == null ? LogChunk.NEVER : next.nextDueMs;
-        if (next == null || nextDueMs > timeMs) return null;
+        if (next == null || nextDueMs > timeMs || !reserve.test(next.sizeBytes)) return null;
         if (next.equals(open) && next.sizeBytes >= MIN_CHUNK_BYTES) open = null;
         loading = next;
         loadingDueMs = next.nextDueMs;
         next.nextDueMs = LogChunk.NEVER;
         return new OffsetRange(next.first, next.end);
-    }
-
-    /// The size of the part that is being read, without compression; 0 for none.
-    long loadingBytes() {
-        return loading == null ? 0 : loading.sizeBytes;
     }
 
     /// The part was read: the caller adds again when its records are due.

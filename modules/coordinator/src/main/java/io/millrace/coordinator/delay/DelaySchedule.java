@@ -285,20 +285,18 @@ public final class DelaySchedule {
     /// The part of the log to read next; null if nothing more is due soon, too much is in memory, or another part is
     /// being read. Then [#onLoaded] or [#onNotLoaded] must be called.
     public @Nullable OffsetRange nextToLoad(long nowMs) {
-        var range = loaded.isFull() ? null : chunks.nextToLoad(nowMs + loaded.readAheadMs());
-        if (range != null) loaded.reserveForRead(chunks.loadingBytes());
-        return range;
+        return loaded.isFull() ? null : chunks.nextToLoad(nowMs + loaded.readAheadMs(), loaded::tryReserveForRead);
     }
 
     /// The part could not be read.
     public void onNotLoaded(long nowMs) {
-        loaded.reserveForRead(0);
+        loaded.onReadEnded();
         chunks.onNotLoaded(nowMs);
     }
 
     /// @param records all records of the range from [#nextToLoad]
     public void onLoaded(List<LogRecord> records, long nowMs) {
-        loaded.reserveForRead(0);
+        loaded.onReadEnded();
         chunks.onLoaded();
         waiting.forEach(records, (target, due) -> {
             if (!loadIfDue(target, due, nowMs)) chunks.isDueAt(due.offset(), nextAttemptMs(target, due));

@@ -13,7 +13,7 @@ public final class DueRecordMemory {
     private static final long MIN_BYTES = 2 << 20;
 
     /// The rest of the free heap is for the last record, and for the batches that are built from the records.
-    private static final int FREE_HEAP_DIVISOR = 4;
+    private static final int FREE_HEAP_DIVISOR = 8;
 
     private static final int KEYS_DIVISOR = 8;
 
@@ -63,6 +63,13 @@ public final class DueRecordMemory {
     /// @param bytes negative to give back memory
     void use(long bytes) {
         usedBytes.addAndGet(bytes);
+    }
+
+    /// Reserves memory unless the limit was reached before. Of two loops that ask at once, one sees the other.
+    boolean tryUse(long bytes) {
+        if (usedBytes.addAndGet(bytes) - bytes < limitBytes) return true;
+        use(-bytes);
+        return false;
     }
 
     boolean tryUseForKeys(long bytes) {

@@ -54,10 +54,17 @@ final class LoadedRecords {
         memory.use(bytes);
     }
 
-    /// Reserves memory for the part of the log that is read next; 0 when the read has ended.
-    void reserveForRead(long bytes) {
-        use(bytes - readBytes);
+    /// Reserves memory for the part of the log that is read next, until [#onReadEnded].
+    boolean tryReserveForRead(long bytes) {
+        if (!memory.tryUse(bytes)) return false;
+        usedBytes += bytes;
         readBytes = bytes;
+        return true;
+    }
+
+    void onReadEnded() {
+        use(-readBytes);
+        readBytes = 0;
     }
 
     /// Gives back all memory. Nothing may be called afterwards.

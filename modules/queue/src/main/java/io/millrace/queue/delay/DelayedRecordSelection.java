@@ -32,9 +32,9 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// from it.
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
-    /// The delayed records of a batch may take so much of the heap: they are in memory without compression when
-    /// they are stored and delivered. With the smallest heap, that is the default limit for a batch.
-    private static final int MAX_HEAP_PERCENT = 26;
+    /// The delayed records of a batch may take this part of the heap: they are in memory without compression, and
+    /// more than once, when they are stored and when they are delivered.
+    private static final int HEAP_DIVISOR = 8;
 
     private final RecordBatch batch;
     private final long defaultDelayMs;
@@ -47,7 +47,7 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     private int index;
 
     private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long heapBytes) {
-        this.maxDelayedBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes * MAX_HEAP_PERCENT / 100;
+        this.maxDelayedBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes / HEAP_DIVISOR;
         this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;

@@ -29,10 +29,10 @@ class DelayedRecordSelectionTest {
     }
 
     @Test
-    void theDelayedRecordsOfABatchMayTakeAboutAQuarterOfTheHeap() {
-        assertInstanceOf(BatchValidator.Valid.class, select(60_000, 3_847));
-        assertInstanceOf(BatchValidator.Valid.class, select(0, 3_846));
-        var refused = assertInstanceOf(BatchValidator.Invalid.class, select(60_000, 3_846));
+    void theDelayedRecordsOfABatchMayTakeAnEighthOfTheHeap() {
+        assertInstanceOf(BatchValidator.Valid.class, select(60_000, 8_000));
+        assertInstanceOf(BatchValidator.Valid.class, select(0, 7_999));
+        var refused = assertInstanceOf(BatchValidator.Invalid.class, select(60_000, 7_999));
         assertTrue(refused.toString().contains("MESSAGE_TOO_LARGE"), refused.toString());
     }
 }
