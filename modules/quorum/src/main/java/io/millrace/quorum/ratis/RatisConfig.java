@@ -22,6 +22,10 @@ public final class RatisConfig {
     /// A snapshot is taken after this many entries, and when the log is closed.
     public static final int ENTRIES_PER_SNAPSHOT = 2_000;
 
+    /// A snapshot is also taken after entries of this size, or of a tenth of the last snapshot if that is more. A
+    /// start applies entries more slowly than it loads a snapshot.
+    static final int BYTES_PER_SNAPSHOT = 1 << 20;
+
     /// Ratis keeps the entries of the open segment in the heap, at several times their size, and a snapshot frees
     /// only closed segments. A larger entry exceeds this size.
     private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("256KB");

@@ -7,13 +7,16 @@ import java.nio.file.Files;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -25,6 +28,8 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The state machine that Ratis drives: passes committed entries to a [MetadataLog.Reader], and stores its
 /// snapshots in files.
@@ -32,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// Ratis calls it on its updater thread, one call at a time. Only leadership changes come from other threads; the
 /// lock of this object keeps them in order.
 final class RatisStateMachine extends BaseStateMachine {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
+    private static final long SNAPSHOT_TIMEOUT_MS = 30_000;
 
     private final MetadataLog.Reader reader;
     private final RaftGroupId groupId;
@@ -57,6 +65,9 @@ final class RatisStateMachine extends BaseStateMachine {
     /// The term of the last configuration entry. The term of each leader starts with one. Accessed on the updater
     /// thread.
     private long configuredTerm;
+
+    /// After entries of this size a snapshot is due. Accessed on the updater thread.
+    private long bytesUntilSnapshot = RatisConfig.BYTES_PER_SNAPSHOT;
 
     RatisStateMachine(MetadataLog.Reader reader, RaftGroupId groupId, RaftPeerId self, RatisFileCheck fileCheck) {
         this.fileCheck = fileCheck;
@@ -122,7 +133,24 @@ final class RatisStateMachine extends BaseStateMachine {
                     "the entry at index %d cannot be read: %s".formatted(entry.getIndex(), e.getMessage()), false);
             throw e;
         }
+        bytesUntilSnapshot -= entry.getStateMachineLogEntry().getLogData().size();
+        if (bytesUntilSnapshot < 0 && entry.getIndex() >= committedIndex()) {
+            bytesUntilSnapshot = RatisConfig.BYTES_PER_SNAPSHOT;
+            Thread.ofVirtual().name("metadata-snapshot").start(this::requestSnapshot);
+        }
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /// Ratis itself counts only entries. Not on the updater thread, since this waits for that thread.
+    private void requestSnapshot() {
+        try {
+            getServer()
+                    .join()
+                    .snapshotManagement(SnapshotManagementRequest.newCreate(
+                            ClientId.randomId(), self, groupId, 1, SNAPSHOT_TIMEOUT_MS, 1));
+        } catch (IOException | RejectedExecutionException e) {
+            if (!hasEnded()) LOG.warn("no snapshot of the metadata was taken; later changes will try again", e);
+        }
     }
 
     /// An internal entry of Ratis is committed.
@@ -175,7 +203,9 @@ final class RatisStateMachine extends BaseStateMachine {
         var directory = Objects.requireNonNull(storage.getSnapshotFile(applied.getTerm(), applied.getIndex())
                 .toPath()
                 .getParent());
-        storage.updateLatestSnapshot(RatisSnapshotFile.write(directory, applied, reader.takeSnapshot()));
+        var snapshot = reader.takeSnapshot();
+        storage.updateLatestSnapshot(RatisSnapshotFile.write(directory, applied, snapshot));
+        bytesUntilSnapshot = Math.max(RatisConfig.BYTES_PER_SNAPSHOT, snapshot.length / 10);
         return applied.getIndex();
     }
 

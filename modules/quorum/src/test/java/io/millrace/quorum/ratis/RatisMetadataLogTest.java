@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -165,6 +166,16 @@ class RatisMetadataLogTest extends MetadataLogContract {
         var again = new RecordingReader(loop);
         lead(again);
         loop.until(() -> again.entries().size() == 25 * entries.size());
+    }
+
+    @Test
+    void aFewLargeEntriesAreFollowedByASnapshot() throws IOException {
+        var log = lead(new RecordingReader(loop));
+        proposeAll(log, Collections.nCopies(40, "x".repeat(RatisConfig.BYTES_PER_SNAPSHOT / 32)))
+                .forEach(loop::await);
+
+        var snapshots = files("sm").getFirst().toFile();
+        loop.until(() -> Objects.requireNonNull(snapshots.list((_, name) -> name.endsWith(".md5"))).length > 0);
     }
 
     private void damageNewestSnapshot(Damage damage) throws IOException {
