@@ -1,11 +1,15 @@
 package io.millrace.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.json.JsonValue.JsonBoolean;
 import io.millrace.json.JsonValue.JsonNull;
 import io.millrace.json.JsonValue.JsonNumber;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -24,6 +28,14 @@ public final class TreeBudget {
     private static final int LIST_BYTES = 80;
     private static final int MAP_BYTES = 144;
     private static final int MEMBER_BYTES = 36;
+    private static final int COMPACT_MAP_BYTES = 40;
+    private static final int COMPACT_MEMBER_BYTES = 8;
+
+    /// Text that is being decoded is in memory as bytes, as characters, and as a string.
+    private static final int ASCII_COPIES = 4;
+
+    /// Other text is tried as a string of bytes first, and its large arrays leave gaps in the heap.
+    private static final int UNICODE_COPIES = 8;
 
     /// Ends the recursion of a decoder.
     private static final class ExceededException extends RuntimeException {
@@ -45,9 +57,14 @@ public final class TreeBudget {
         }
     }
 
-    /// Counts a new value without its items and members, and returns it.
+    /// Counts a new value without its items and members, and returns it in its smallest form.
     public JsonValue counted(JsonValue value) {
-        if (isLimited()) count(VALUE_BYTES + contentBytes(value));
+        if (!isLimited()) return value;
+        if (value instanceof JsonObject(var members) && members.size() <= CompactMembers.MAX_SIZE) {
+            count(VALUE_BYTES + COMPACT_MAP_BYTES + (long) COMPACT_MEMBER_BYTES * members.size());
+            return new JsonObject(new CompactMembers(members));
+        }
+        count(VALUE_BYTES + contentBytes(value));
         return value;
     }
 
@@ -57,9 +74,29 @@ public final class TreeBudget {
         return text;
     }
 
-    /// Counts a second tree of the same shape that shares the strings.
-    public void countCopy(JsonValue value) {
-        if (value instanceof JsonObject(var members)) members.values().forEach(this::countCopy);
+    /// Passes text to `use`, and counts its copies meanwhile.
+    public <T> T withText(byte[] utf8, Function<String, T> use) throws CharacterCodingException {
+        long bytes = isLimited() ? (long) utf8.length * (isAscii(utf8) ? ASCII_COPIES : UNICODE_COPIES) : 0;
+        count(bytes);
+        try {
+            return use.apply(UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString());
+        } finally {
+            if (isLimited()) freeBytes += bytes;
+        }
+    }
+
+    private static boolean isAscii(byte[] utf8) {
+        for (byte each : utf8) if (each < 0) return false;
+        return true;
+    }
+
+    /// Ensures that a second tree of the same shape fits for a moment. That tree shares the strings.
+    public void checkCopy(JsonValue value) {
+        if (isLimited()) new TreeBudget(freeBytes).countCopy(value);
+    }
+
+    private void countCopy(JsonValue value) {
+        if (value instanceof JsonObject(var members)) members.forEach((_, member) -> countCopy(member));
         if (value instanceof JsonArray(var items)) items.forEach(this::countCopy);
         count(VALUE_BYTES + (value instanceof JsonString ? 0 : contentBytes(value)));
     }

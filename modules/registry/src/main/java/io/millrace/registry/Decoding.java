@@ -36,7 +36,8 @@ public enum Decoding {
     public static final String NAMES = "schema, lossless, text, hex, short, int, long, float or double";
 
     /// Data that becomes a string is in memory as bytes up to three times, as characters, and as the string.
-    private static final long COPIES_FOR_TEXT = 6;
+    /// Arrays of that size also leave gaps in the heap.
+    private static final long COPIES_FOR_TEXT = 8;
 
     /// The data, and the payload that a schema reads.
     private static final long COPIES_BESIDE_TREE = 2;

@@ -1,6 +1,7 @@
 package io.millrace.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -107,7 +108,10 @@ class SchemaMemoryTest {
         var encoded = ((EncodedRecord.Encoded) schema.encode(value)).data();
         var payload = new byte[encoded.remaining()];
         encoded.get(payload);
-        long bytes = HeapSize.of(schema.decode(payload));
+        var decoded = TreeBudget.within(1 << 30, budget -> Optional.of(schema.decode(null, payload, budget)))
+                .orElseThrow();
+        long bytes = HeapSize.of(decoded);
+        assertEquals(schema.decode(payload).toString(), decoded.toString());
 
         assertTrue(TreeBudget.within(bytes * 9 / 10, budget -> Optional.of(schema.decode(null, payload, budget)))
                 .isEmpty());

@@ -2,7 +2,6 @@ package io.millrace.http.schemas;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetterOrigin;
-import io.millrace.client.read.ReadBudget;
 import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.schemas.SchemaStore.Lookup;
 import io.millrace.metadata.image.ClusterImage;
@@ -81,12 +80,11 @@ public final class SchemaRecordDecoder implements RecordDecoder {
         }
     }
 
-    /// The heap for decoding a key or a value. A large key and a large value share it.
+    /// The heap for decoding a key or a value: only a decoding that would exhaust the heap is given up. A large key
+    /// and a large value share it.
     private static long maxBytes(ByteBuffer data, LogRecord record) {
-        // this ends only a decoding that would exhaust the heap
-        if (record.sizeBytes() <= ReadBudget.MAX_DECODED_TOGETHER_BYTES) return HEAP_BYTES / 4 * 3;
         long otherBytes = record.sizeBytes() - data.remaining();
-        return Math.max(MIN_DECODING_BYTES, HEAP_BYTES / 8 * 3 - 4 * otherBytes);
+        return Math.max(MIN_DECODING_BYTES, HEAP_BYTES / 4 * 3 - 4 * otherBytes);
     }
 
     private SchemaAnswer find(SchemaQuery query, Map<SchemaQuery, SchemaAnswer> known, RegistryAccess access) {

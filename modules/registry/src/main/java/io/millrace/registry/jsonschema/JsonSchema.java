@@ -19,7 +19,6 @@ import io.millrace.registry.schema.ParseResult;
 import io.millrace.registry.schema.ParsedSchema;
 import io.millrace.registry.schema.ParsedSize;
 import io.millrace.registry.schema.SchemaSource;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -114,7 +113,7 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public DecodedRecord decode(byte @Nullable [] restOfHeader, byte[] payload, TreeBudget budget) {
         return read(payload, budget, value -> {
-            budget.countCopy(value); // the validator has nodes of its own
+            budget.checkCopy(value); // the validator has nodes of its own
             var checked = check(value);
             return checked.equals(RecordValidator.TEXT_TOO_LONG) ? new Decoded(value) : checked;
         });
@@ -128,12 +127,7 @@ public final class JsonSchema implements ParsedSchema {
     private static DecodedRecord read(byte[] payload, TreeBudget budget, Function<JsonValue, DecodedRecord> check) {
         JsonValue value;
         try {
-            value = JsonValues.parse(
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(payload))
-                            .toString(),
-                    budget);
+            value = budget.withText(payload, text -> JsonValues.parse(text, budget));
         } catch (CharacterCodingException _) {
             return new Mismatch("", "the text is not valid UTF-8");
         } catch (IllegalArgumentException e) {

@@ -5,7 +5,6 @@ import io.millrace.json.TreeBudget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /// Reads the bytes of one record, and knows which field it is reading.
@@ -113,9 +112,8 @@ public final class PayloadReader {
 
     /// `length` bytes of UTF-8.
     public String readText(long length) {
-        var text = ByteBuffer.wrap(readBytes(length));
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(text).toString();
+            return budget.withText(readBytes(length), text -> text);
         } catch (CharacterCodingException _) {
             throw malformed("the text is not valid UTF-8");
         }
