@@ -1,7 +1,5 @@
 package io.millrace.replica;
 
-import io.millrace.model.record.LogRecord;
-import java.util.List;
 import java.util.Set;
 
 /// The options of a produce request.
@@ -19,13 +17,13 @@ public record AppendOptions(
         long timeoutMs,
         TransactionVerifier verifier,
         long logEnd,
-        List<LogRecord> withheld,
+        WithheldRecords withheld,
         boolean isFromNode,
         Set<String> addressees) {
 
     /// For a batch that has all its records.
     public AppendOptions(short acks, long timeoutMs, TransactionVerifier verifier, long logEnd) {
-        this(acks, timeoutMs, verifier, logEnd, List.of(), false, Set.of());
+        this(acks, timeoutMs, verifier, logEnd, WithheldRecords.NONE, false, Set.of());
     }
 
     /// For a batch that may follow on any other.
@@ -39,7 +37,7 @@ public record AppendOptions(
     }
 
     /// The same options for a batch out of which these records were taken.
-    public AppendOptions withWithheld(List<LogRecord> records) {
+    public AppendOptions withWithheld(WithheldRecords records) {
         return new AppendOptions(acks, timeoutMs, verifier, logEnd, records, isFromNode, addressees);
     }
 

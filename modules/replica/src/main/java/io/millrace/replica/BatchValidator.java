@@ -6,7 +6,6 @@ import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.BatchSelections;
 import io.millrace.model.record.Cancellations;
-import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordSchemas;
@@ -33,10 +32,10 @@ public final class BatchValidator {
     /// The batch to append.
     ///
     /// @param withheld the records that were taken out of it; see [PartitionExtension#withhold]
-    public record Valid(RecordBatch batch, List<LogRecord> withheld) implements Result {
+    public record Valid(RecordBatch batch, WithheldRecords withheld) implements Result {
 
         Valid(RecordBatch batch) {
-            this(batch, List.of());
+            this(batch, WithheldRecords.NONE);
         }
     }
 

@@ -294,7 +294,7 @@ final class PartitionAppender implements PartitionExtension.Host {
     }
 
     private Promise<AppendResult> appendNew(RecordBatch batch, AppendOptions options, Runnable release) {
-        var withheld = options.withheld();
+        var withheld = options.withheld().records();
         // the last offsets of the batch have no record, and some consumers do not get past them
         boolean needsMarker = !withheld.isEmpty() && withheld.getLast().offset() == batch.lastOffset();
         lowestSequences.remove(batch.producerId());

@@ -55,7 +55,8 @@ final class SchemaValidator implements Consumer<LogRecord> {
             RecordSchemas schemas,
             String topic,
             TopicConfig config) {
-        var validator = new SchemaValidator(schemas, topic, config, valid.withheld());
+        var validator =
+                new SchemaValidator(schemas, topic, config, valid.withheld().records());
         try {
             reader.read(
                     batch, record -> validator.accept(batch.isAddressed() ? AddressedRecords.content(record) : record));

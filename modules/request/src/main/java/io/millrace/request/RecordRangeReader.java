@@ -31,6 +31,7 @@ public final class RecordRangeReader {
     private static final Logger LOG = LoggerFactory.getLogger(RecordRangeReader.class);
 
     private static final int READ_BYTES = 256 << 10;
+    private static final int MAX_COPIED_BYTES = 2 << 20;
 
     /// The event loop itself parses batches up to this size, if they are not compressed.
     private static final int MAX_BYTES_ON_LOOP = 16 << 10;
@@ -44,7 +45,8 @@ public final class RecordRangeReader {
         /// @param nextOffset where to go on
         record Records(List<LogRecord> records, long nextOffset) implements Chunk {}
 
-        /// @param code `CORRUPT_MESSAGE` if the first batch can never be read, see [#endOfBatch]
+        /// @param code `CORRUPT_MESSAGE` if the first batch can never be read, see [#endOfBatch];
+        ///             `MESSAGE_TOO_LARGE` only from a reader that is [#refusingAbove] a size
         record Failed(Errors code) implements Chunk {}
     }
 
@@ -71,10 +73,23 @@ public final class RecordRangeReader {
 
     private final RecordReader reader;
     private final ColdReads coldReads;
+    private final long limitBytes;
 
     public RecordRangeReader(RecordReader reader, ColdReads coldReads) {
+        this(reader, coldReads, Long.MAX_VALUE);
+    }
+
+    private RecordRangeReader(RecordReader reader, ColdReads coldReads, long limitBytes) {
         this.reader = reader;
         this.coldReads = coldReads;
+        this.limitBytes = limitBytes;
+    }
+
+    /// A reader that fails instead of loading a larger batch, or returning larger records.
+    ///
+    /// @param bytes at least 256 KiB
+    public RecordRangeReader refusingAbove(long bytes) {
+        return new RecordRangeReader(reader, coldReads, bytes);
     }
 
     /// Reads the first records of a range, up to `maxBytes`, but at least one.
@@ -138,6 +153,10 @@ public final class RecordRangeReader {
 
     private Promise<Chunk> parse(Request request, LogSlice slice) {
         var bytes = slice.fileSlice();
+        if (bytes.remainingBytes() > limitBytes) {
+            bytes.release();
+            return Promise.completed(new Chunk.Failed(Errors.MESSAGE_TOO_LARGE));
+        }
         if (bytes.remainingBytes() <= MAX_BYTES_ON_LOOP && !hasCompressedBatches(slice)) {
             var chunk = parseNow(request, bytes);
             bytes.release();
@@ -167,7 +186,7 @@ public final class RecordRangeReader {
 
     /// If a batch cannot be read, the result is what was found before.
     private Chunk parseNow(Request request, FileSlice bytes) {
-        var collected = new Collected(request);
+        var collected = new Collected(request, limitBytes);
         try {
             parse(bytes.readFully(), collected);
         } catch (IOException | MalformedRecords e) {
@@ -181,6 +200,7 @@ public final class RecordRangeReader {
                         e instanceof MalformedRecords ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR);
             }
         }
+        if (collected.isFull && collected.records.isEmpty()) return new Chunk.Failed(Errors.MESSAGE_TOO_LARGE);
         return new Chunk.Records(
                 List.copyOf(collected.records),
                 Math.min(collected.nextOffset, request.offsets().end()));
@@ -197,7 +217,7 @@ public final class RecordRangeReader {
             collected.onBatchEnd(batch.endOffset());
             position += batch.sizeBytes();
         }
-        if (!collected.hasAdvanced()) throw new IOException("no complete batch");
+        if (!collected.hasAdvanced() && !collected.isFull) throw new IOException("no complete batch");
     }
 
     /// Where the batch with `offset` ends, also if its records cannot be read. If not even that is known, the next
@@ -224,12 +244,14 @@ public final class RecordRangeReader {
     private static final class Collected {
 
         private final Request request;
+        private final long limitBytes;
         private final List<LogRecord> records = new ArrayList<>();
         private long sizeBytes;
         private long nextOffset;
         private boolean isFull;
 
-        private Collected(Request request) {
+        private Collected(Request request, long limitBytes) {
+            this.limitBytes = limitBytes;
             this.request = request;
             this.nextOffset = request.offsets().first();
         }
@@ -241,11 +263,12 @@ public final class RecordRangeReader {
                     || !request.isWanted().test(offset)) return;
             var mapped = request.mapping().map(batch, record);
             if (mapped == null) return;
-            var copy = mapped.detachedFrom(batch);
-            long size = copy.sizeBytes();
-            isFull = !records.isEmpty() && sizeBytes + size > request.maxBytes();
+            long size = mapped.sizeBytes();
+            isFull = sizeBytes + size > (records.isEmpty() ? limitBytes : request.maxBytes());
             if (isFull) return;
-            records.add(copy);
+            // the bytes of the batch were read for this request alone, and a copy would double them
+            boolean fillsBatch = size > Math.max(MAX_COPIED_BYTES, batch.sizeBytes() / 2);
+            records.add(fillsBatch ? mapped : mapped.detachedFrom(batch));
             sizeBytes += size;
             nextOffset = offset + 1;
         }

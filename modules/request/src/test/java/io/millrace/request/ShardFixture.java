@@ -69,6 +69,7 @@ public class ShardFixture implements AutoCloseable {
     public final RequestMemory memory = new RequestMemory(1 << 20, metrics);
     public final LogDirectory logDirectory;
     public final ShardContext shardContext;
+    public int maxDecompressedBytes = 1 << 20;
     public final List<ManualLoop> loops;
 
     /// Its image is not the one of the loops.
@@ -88,7 +89,7 @@ public class ShardFixture implements AutoCloseable {
                 () -> new Uuid(7, clock.monotonicNs()),
                 LogDirLimits.DEFAULT.withReserveBytes(0).withMaxUnwrittenBytes(16 << 20));
         this.logDirectory = LogDirectory.open(dir, new NodeIdentity("the-cluster", NODE), dependencies);
-        var reader = new KafkaRecordReader(1 << 20);
+        var reader = new KafkaRecordReader(() -> maxDecompressedBytes);
         this.shardContext = new ShardContext(
                 NODE,
                 Uuid.ONE_UUID,

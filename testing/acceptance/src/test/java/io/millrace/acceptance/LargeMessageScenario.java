@@ -1,8 +1,6 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,17 +9,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterAll;
@@ -159,10 +156,8 @@ class LargeMessageScenario {
 
     @Test
     void aLargeValueIsDecodedUnlessItsTreeExceedsTheHeap() throws Exception {
-        var schema = "{\"schemaType\": \"JSON\", \"schema\": \"{}\"}";
-        int id = SchemaRequests.id(SchemaRequests.post(node.httpUri("/subjects/any/versions"), schema));
-        var prefix = "\0\0\0\0" + (char) id;
-        var text = '"' + "x".repeat(16 * MB) + '"';
+        var prefix = prefixOfAnyJson();
+        var text = '"' + "x".repeat(19 * MB) + '"';
         var name = write(List.of(prefix + text, prefix + "[" + "{\"a\":{}},".repeat(MB) + "1]"), List.of());
         var messages = "topics/" + name + "/messages?decode=true&offset=";
 
@@ -172,6 +167,29 @@ class LargeMessageScenario {
         var undecoded = api.get(messages + 1);
         assertEquals(1, values(undecoded).size());
         assertEquals(0, undecoded.at("/decoded").size());
+    }
+
+    @Test
+    void aLargeTextThatIsNotAsciiComesWithoutItsDecoding() throws Exception {
+        var name = write(List.of(prefixOfAnyJson() + '"' + "xxxxxxx€".repeat(3 * MB) + '"'), List.of());
+        assertEquals(30, responseMb(request("topics/" + name + "/messages?decode=true")));
+    }
+
+    private String prefixOfAnyJson() throws Exception {
+        var schema = "{\"schemaType\": \"JSON\", \"schema\": \"{}\"}";
+        return "\0\0\0\0"
+                + (char) SchemaRequests.id(SchemaRequests.post(node.httpUri("/subjects/any/versions"), schema));
+    }
+
+    /// The most that release 0.5 has decoded with this heap.
+    @Test
+    void aDocumentOfTwelveMegabytesIsDecoded() throws Exception {
+        var row = "{\"id\":12345,\"status\":\"shipped\",\"city\":\"Oslo\"},";
+        var document = "[" + row.repeat(12 * MB / row.length()) + "{}]";
+        var name = write(List.of(prefixOfAnyJson() + document), List.of());
+
+        var read = api.get("topics/" + name + "/messages?decode=true");
+        assertTrue(document.equals(read.at("/decoded/0:0/value").asText()));
     }
 
     @Test
@@ -251,15 +269,31 @@ class LargeMessageScenario {
     }
 
     @Test
-    void aDelayedMessageIsDeliveredUpToAnEighthOfTheHeapAndRefusedAbove() throws Exception {
+    void aLargeDelayedMessageIsDelivered() throws Exception {
         var name = TestTopics.create(node, "delayed", 1, Map.of("delivery.delay", "on", "delivery.delay.ms", "1000"));
-        try (var producer = producer(Map.of("linger.ms", 0))) {
-            send(producer, name, List.of("x".repeat(30 * MB)), List.of());
-            assertEquals(30, responseMb(request("topics/" + name + "/messages?timeout=60000")));
+        try (var producer = producer(Map.of())) {
+            send(producer, name, List.of("x".repeat(64 * MB)), List.of());
+        }
+        assertEquals(64, responseMb(request("topics/" + name + "/messages?timeout=60000")));
+    }
 
-            var refused = producer.send(new ProducerRecord<>(name, "x".repeat(40 * MB)));
-            var failure = assertThrows(ExecutionException.class, refused::get);
-            assertInstanceOf(RecordTooLargeException.class, failure.getCause());
+    /// On a node of its own, which is killed while the messages wait.
+    @Test
+    void largeDelayedMessagesTakeTurnsWhenTheyArriveAreReplayedAndAreDue() {
+        try (var own = BrokerProcess.start(Millrace.withHeap(256), Map.of(), BrokerSetup.Detour.NONE)) {
+            var names = IntStream.range(0, 6)
+                    .mapToObj(_ -> TestTopics.create(own, "due", 1, Map.of("delivery.delay", "on")))
+                    .toList();
+            var value = "x".repeat(60 * MB);
+            var due = Long.toString(System.currentTimeMillis() + 10_000).getBytes(StandardCharsets.UTF_8);
+            try (var producer = own.producer(producerSettings(Map.of("linger.ms", 0)))) {
+                for (var name : names)
+                    send(producer, name, List.of(value), List.of(new RecordHeader("deliver-at", due)));
+            }
+            own.killAndRestart();
+
+            for (var name : names)
+                Await.until("the delivery to " + name, () -> own.values(name).equals(List.of(value)));
         }
     }
 
@@ -313,6 +347,10 @@ class LargeMessageScenario {
     }
 
     private KafkaProducer<String, String> producer(Map<String, Object> changes) {
+        return node.producer(producerSettings(changes));
+    }
+
+    private static Map<String, Object> producerSettings(Map<String, Object> changes) {
         var settings = new HashMap<String, Object>(Map.of(
                 "compression.type", "zstd",
                 "linger.ms", 60_000,
@@ -320,7 +358,7 @@ class LargeMessageScenario {
                 "max.request.size", 80 * MB,
                 "buffer.memory", 160 * MB));
         settings.putAll(changes);
-        return node.producer(settings);
+        return settings;
     }
 
     private static void send(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.admin.DelayedRecordsHandler;
 import io.millrace.broker.produce.ProduceHandler;
+import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
@@ -19,7 +20,6 @@ import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
-import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendOptions;
 import io.millrace.replica.AppendResult;
 import io.millrace.replica.AppendResult.Appended;
@@ -104,7 +104,11 @@ abstract class DelayNodeTest {
         fixture = new BrokerFixture(dir, 2);
         fixture.shards.setExtensions(List.of(
                 PartitionViews.factory(fixture.shardContext, fixture.shards),
-                DelayedAppends.factory(fixture.shardContext, fixture.shards, new OfCurrentRuntime())));
+                DelayedAppends.factory(
+                        fixture.shardContext,
+                        fixture.shards,
+                        new OfCurrentRuntime(),
+                        new LargeBatchTurns(fixture.shards, 0))));
         setLevel(ClusterLevel.NEWEST);
         fixture.createOrders(1, "delivery.delay", "on");
         fixture.create("__delayed_records", DELAYED, 2);
@@ -152,8 +156,9 @@ abstract class DelayNodeTest {
     final class OfCurrentRuntime implements DelayedRecords {
 
         @Override
-        public Promise<Errors> store(Shard caller, PartitionId target, RecordBatch batch, List<LogRecord> records) {
-            return delivery.delayedRecords().store(caller, target, batch, records);
+        public Promise<Errors> store(
+                Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records, Runnable onPacked) {
+            return delivery.delayedRecords().store(caller, target, source, records, onPacked);
         }
 
         @Override

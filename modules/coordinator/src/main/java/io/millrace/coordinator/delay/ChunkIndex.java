@@ -98,6 +98,21 @@ final class ChunkIndex {
         return entry == null || offset >= entry.getValue().end ? null : entry.getValue();
     }
 
+    void addStored(long offset, int codec) {
+        var chunk = chunkOf(offset);
+        if (chunk == null) return;
+        chunk.lastStored = offset;
+        chunk.lastCodec = codec;
+    }
+
+    /// How to compress a batch that has this record. Small records share batches, which follow the latest producer
+    /// of their partition. The records of a large batch keep its codec.
+    int codecOf(TargetPartition target, long offset) {
+        var chunk = chunkOf(offset);
+        if (chunk == null || chunk.sizeBytes <= DelaySchedule.MAX_SMALL_BYTES) return target.codec;
+        return offset > chunk.lastStored ? chunk.lastCodec : target.codec;
+    }
+
     void addCancellation(long offset) {
         var chunk = chunkOf(offset);
         if (chunk != null) chunk.cancellations++;
@@ -193,7 +208,7 @@ final class ChunkIndex {
     /// The part to read next: the one with the record that is due first, if that is before `timeMs`. Then
     /// [#onLoaded] or [#onNotLoaded] must be called.
     ///
-    /// @param reserve tries to reserve memory for the size of the part without compression
+    /// @param reserve tries to reserve memory for the part without compression; the runtime limits larger reads
     @Nullable
     OffsetRange nextToLoad(long timeMs, LongPredicate reserve) {
         if (loading != null || nextDueMs > timeMs) return null;
@@ -201,7 +216,8 @@ final class ChunkIndex {
         for (var chunk : chunks.values())
             if (!chunk.isMoving && (next == null || chunk.nextDueMs < next.nextDueMs)) next = chunk;
         nextDueMs = next == null ? LogChunk.NEVER : next.nextDueMs;
-        if (next == null || nextDueMs > timeMs || !reserve.test(next.sizeBytes)) return null;
+        if (next == null || nextDueMs > timeMs) return null;
+        if (!reserve.test(Math.min(next.sizeBytes, DelaySchedule.MAX_SMALL_BYTES))) return null;
         if (next.equals(open) && next.sizeBytes >= MIN_CHUNK_BYTES) open = null;
         loading = next;
         loadingDueMs = next.nextDueMs;

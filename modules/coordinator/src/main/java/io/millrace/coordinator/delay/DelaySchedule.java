@@ -37,6 +37,9 @@ public final class DelaySchedule {
     /// For so long a batch is recognized if its producer sends it again.
     public static final long RECOGNIZED_MS = ChunkIndex.KEPT_MS;
 
+    /// Larger records and batches, without compression, are in memory only while they are stored, read or sent.
+    public static final long MAX_SMALL_BYTES = 2 << 20;
+
     /// How long to wait if there is no memory for records that are due.
     private static final long FULL_RETRY_MS = 10;
 
@@ -83,7 +86,7 @@ public final class DelaySchedule {
         this.sweep = new CancellationSweep(chunks, targets, waitingKeys, cancellationsPerSweep);
         this.waiting = new WaitingRecords(chunks, targets, sweep);
         this.loaded = new LoadedRecords(memory);
-        this.deliveries = new DueBatches(logId, loaded);
+        this.deliveries = new DueBatches(logId, chunks, loaded);
     }
 
     /// Gives back the [DueRecordMemory]. Nothing may be called afterwards.
@@ -133,6 +136,7 @@ public final class DelaySchedule {
     private void onStored(long offset, Stored stored, long nowMs) {
         var target = targets.get(stored.target());
         var offsets = new OffsetRange(offset + 1, offset + 1 + stored.count());
+        chunks.addStored(offset, stored.source().codec());
         isIgnored = !target.accept(stored, nowMs);
         if (isIgnored) discards.add(new Discarded(target.id, offsets));
         else if (stored.source().isTransactional()) target.transactions.add(stored.source(), offsets);
@@ -184,7 +188,7 @@ public final class DelaySchedule {
     /// Whether the record is in memory now.
     private boolean loadIfDue(TargetPartition target, DueRecord due, long nowMs) {
         if (!loaded.takes(nextAttemptMs(target, due) - nowMs)) return false;
-        loaded.add(target, due);
+        loaded.add(target, due.record().sizeBytes() > MAX_SMALL_BYTES ? due.withKeyOnly() : due);
         chunks.setLoaded(due.offset(), true);
         return true;
     }

@@ -6,6 +6,7 @@ import io.millrace.coordinator.delay.DelaySchedule.Delivery;
 import io.millrace.coordinator.delay.InFlightBatch.State;
 import io.millrace.coordinator.delay.TargetPartition.DueRecord;
 import io.millrace.model.record.DelayProducers;
+import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -24,6 +25,7 @@ final class DueBatches {
     private static final int ATTEMPTS_FROM_MEMORY = 3;
 
     private final long logId;
+    private final ChunkIndex chunks;
     private final LoadedRecords loaded;
 
     /// In the order of their decisions.
@@ -39,8 +41,9 @@ final class DueBatches {
     private int rereading;
 
     /// @param logId identifies the log among all logs of the cluster
-    DueBatches(long logId, LoadedRecords loaded) {
+    DueBatches(long logId, ChunkIndex chunks, LoadedRecords loaded) {
         this.logId = logId;
+        this.chunks = chunks;
         this.loaded = loaded;
     }
 
@@ -51,7 +54,9 @@ final class DueBatches {
         if (!target.batches.hasProducer()) target.batches.setProducer(producerAt(endOffset));
         var entry = entry(target, due.stream().map(DueRecord::offset).toList());
         var records = due.stream().map(DueRecord::record).toList();
-        add(new InFlightBatch(target, entry, records, records.getFirst().timestampMs()));
+        boolean areWhole = due.getFirst().isWhole();
+        if (!areWhole) loaded.release(records);
+        add(target, entry, areWhole ? records : null, records.getFirst().timestampMs());
         return entry;
     }
 
@@ -66,9 +71,12 @@ final class DueBatches {
         return DelayProducers.id(hash ^ (hash >>> 32));
     }
 
-    private void add(InFlightBatch batch) {
+    private InFlightBatch add(TargetPartition target, Delivered entry, @Nullable List<LogRecord> records, long dueMs) {
+        int codec = chunks.codecOf(target, entry.offsets().getFirst());
+        var batch = new InFlightBatch(target, entry, records, dueMs, codec);
         batches.add(batch);
-        batch.target.batches.add(batch);
+        target.batches.add(batch);
+        return batch;
     }
 
     /// The next entry of the log. If it has the same records as an earlier one, it replaces that one. See [Delivered]
@@ -79,8 +87,7 @@ final class DueBatches {
         var batch = target.batches.find(entry.offsets().getFirst());
         if (batch == null) {
             if (target.batches.isFull()) remove(target.batches.all().getFirst());
-            batch = new InFlightBatch(target, entry, null, writtenMs);
-            add(batch);
+            batch = add(target, entry, null, writtenMs);
         }
         committed.remove(batch.delivery().entryOffset());
         batch.onCommitted(offset, entry);

@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Limits the heap for records that are due soon or being delivered, for all logs of a node. Its event loops share
-/// it, so that only one large record at a time exceeds the limit.
+/// it.
 ///
 /// The [KeyFingerprints] of these logs may take an eighth more.
 public final class DueRecordMemory {
@@ -12,7 +12,7 @@ public final class DueRecordMemory {
     /// Records are delivered also on a node whose heap is full.
     private static final long MIN_BYTES = 2 << 20;
 
-    /// The rest of the free heap is for the last record, and for the batches that are built from the records.
+    /// The rest of the free heap is for large records, and for the batches that are built from the records.
     private static final int FREE_HEAP_DIVISOR = 8;
 
     private static final int KEYS_DIVISOR = 8;

@@ -29,10 +29,10 @@ final class InFlightBatch {
 
     private Delivery delivery;
 
-    InFlightBatch(TargetPartition target, Delivered entry, @Nullable List<LogRecord> records, long dueMs) {
+    InFlightBatch(TargetPartition target, Delivered entry, @Nullable List<LogRecord> records, long dueMs, int codec) {
         this.target = target;
         this.dueMs = dueMs;
-        this.delivery = new Delivery(-1, entry, records, target.codec);
+        this.delivery = new Delivery(-1, entry, records, codec);
     }
 
     /// @param entry the same as before, or the one that replaces it with another producer

@@ -117,13 +117,14 @@ final class LoadedRecords {
         addByTime(target);
     }
 
-    /// The records for the next batch, in their order. They count until they are [released][#release].
+    /// The records for the next batch, in their order. They count until they are [released][#release]. A record that
+    /// is not whole comes alone.
     List<DueRecord> take(TargetPartition target, long nowMs) {
         var taken = new ArrayList<DueRecord>();
         long bytes = 0;
         targets.remove(target);
         for (var next = target.due.peek(); next != null; next = target.due.peek()) {
-            bytes += next.record().sizeBytes();
+            bytes += next.isWhole() ? next.record().sizeBytes() : DelaySchedule.MAX_SMALL_BYTES;
             boolean isFull = taken.size() == MAX_BATCH_RECORDS || (!taken.isEmpty() && bytes > MAX_BATCH_BYTES);
             if (isFull || next.record().timestampMs() > nowMs) break;
             taken.add(target.due.remove());

@@ -18,6 +18,11 @@ final class LogChunk {
     long sizeBytes;
     int cancellations;
 
+    /// The offset and the codec of the last batch of stored records. No other batch can be large.
+    long lastStored;
+
+    int lastCodec;
+
     /// When this leader applied the last entry.
     long writtenMs;
 

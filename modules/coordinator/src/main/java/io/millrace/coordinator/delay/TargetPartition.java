@@ -25,11 +25,22 @@ final class TargetPartition {
     /// A record in memory.
     ///
     /// @param arrival orders the records that are due at the same time
-    record DueRecord(long arrival, LogRecord record) {
+    /// @param isWhole false if the value and the headers have to be read from the log again
+    record DueRecord(long arrival, LogRecord record, boolean isWhole) {
 
         static final Comparator<DueRecord> ORDER = Comparator.comparingLong(
                         (DueRecord due) -> due.record().timestampMs())
                 .thenComparingLong(DueRecord::arrival);
+
+        DueRecord(long arrival, LogRecord record) {
+            this(arrival, record, true);
+        }
+
+        /// Keeps what it takes to schedule and to cancel the record.
+        DueRecord withKeyOnly() {
+            var key = new LogRecord(offset(), record.timestampMs(), record.key(), null, List.of());
+            return new DueRecord(arrival, key.copy(), false);
+        }
 
         long offset() {
             return record.offset();

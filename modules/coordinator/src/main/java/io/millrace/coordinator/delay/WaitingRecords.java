@@ -73,7 +73,12 @@ final class WaitingRecords {
             var replaced = waiting.stream()
                     .map(record -> new ReplacedRecord(record.offset(), record.arrival()))
                     .toList();
-            var source = new SourceBatch(-1, (short) -1, -1, false, target.codec);
+            var source = new SourceBatch(
+                    -1,
+                    (short) -1,
+                    -1,
+                    false,
+                    chunks.codecOf(target, waiting.getLast().offset()));
             copies.add(new MovedRecords(
                     new Stored(target.id, target.metadataIndex, source, waiting.size(), replaced),
                     waiting.stream().map(DueRecord::record).toList()));

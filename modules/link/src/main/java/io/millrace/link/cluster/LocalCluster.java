@@ -17,7 +17,6 @@ import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.model.record.RecordReader;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
@@ -227,10 +226,6 @@ public final class LocalCluster implements Brokers {
 
     public Clock clock() {
         return context.clock();
-    }
-
-    public RecordReader recordReader() {
-        return context.codecs().reader();
     }
 
     /// The settings of a topic, with the defaults of this node.

@@ -15,6 +15,7 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.queue.delay.DelayedAppends;
+import io.millrace.wire.KafkaRecordReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ import java.util.function.Function;
 public final class DelayLogReplay {
 
     private static final int READ_BYTES = 256 << 10;
+
+    /// Without a limit: a stored batch is larger than the producer's batch, which may have been at the limit.
+    private static final RecordReader READER = new KafkaRecordReader(Integer.MAX_VALUE);
 
     private final LocalCluster cluster;
     private final PartitionAddress log;
@@ -81,7 +85,7 @@ public final class DelayLogReplay {
         return Task.repeat(() -> {
             var part = new ArrayList<Undelivered>();
             var read = readNext(record -> {
-                var found = undelivered.next(record.copy());
+                var found = undelivered.next(record);
                 if (found != null) part.add(found);
             });
             return read.then(hasMore ->
@@ -101,11 +105,11 @@ public final class DelayLogReplay {
     private Result<Boolean> parse(List<RecordBatch> batches, Consumer<LogRecord> visitor) {
         try {
             for (var batch : batches) {
-                if (batch.baseOffset() < end && !batch.isControl())
-                    cluster.recordReader().read(batch, visitor);
+                long recordBytes = batch.baseOffset() < end && !batch.isControl() ? visit(batch, visitor) : 0;
                 position = batch.endOffset();
                 // it may be many times as large in memory
                 if (batch.isCompressed() && batch.sizeBytes() > READ_BYTES / 16) break;
+                if (recordBytes > DelaySchedule.MAX_SMALL_BYTES) break;
             }
             return Result.of(position < end);
         } catch (RecordReader.MalformedRecords | IllegalArgumentException e) {
@@ -113,6 +117,16 @@ public final class DelayLogReplay {
                     "%s has an entry at offset %d that this release cannot read (%s); deleting that topic gives its delayed records up"
                             .formatted(log, position, e.getMessage()));
         }
+    }
+
+    /// Returns the size of the records without compression.
+    private static long visit(RecordBatch batch, Consumer<LogRecord> visitor) throws RecordReader.MalformedRecords {
+        long[] bytes = {0};
+        READER.read(batch, record -> {
+            bytes[0] += record.sizeBytes();
+            visitor.accept(record.detachedFrom(batch));
+        });
+        return bytes[0];
     }
 
     /// Whether the outcome of a transaction with delayed records for `target` is missing.

@@ -1,5 +1,6 @@
 package io.millrace.link.mirror;
 
+import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.UndeliveredRecords.Undelivered;
 import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.MirrorPartition.Fork;
@@ -11,7 +12,6 @@ import io.millrace.model.Task;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DelayProducers;
-import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.request.ConcurrencyLimiter;
@@ -47,7 +47,6 @@ final class DelayedHandover {
                 producerId,
                 part.stream()
                         .filter(waiting -> isOwed(mirror, waiting, isPlanned))
-                        .map(Undelivered::record)
                         .toList());
         return replays.submit(() -> DelayLogReplay.of(mirror.cluster(), DelayLogReplay.logOf(delayLog.topic(), target))
                 .then(replay -> replay.forEach(target, sink).map(_ -> isPlanned ? Fork.ALL_DELAYED : replay.end())));
@@ -69,16 +68,15 @@ final class DelayedHandover {
         return producer != null && ((producer.lastSequence() - sequence) & Integer.MAX_VALUE) < 1 << 30;
     }
 
-    private static Task<Boolean> store(LedMirror mirror, long producerId, List<LogRecord> records) {
-        if (records.isEmpty()) return Task.of(true);
+    private static Task<Boolean> store(LedMirror mirror, long producerId, List<Undelivered> part) {
+        if (part.isEmpty()) return Task.of(true);
         if (!mirror.isIn(MirrorState::isDetached)) return Task.failed("another node leads the partition");
+        var records = part.stream().map(Undelivered::record).toList();
         int sequence = (int) (records.getLast().offset() & Integer.MAX_VALUE);
-        var header = new BatchBuilder()
-                .producer(producerId, (short) 0, sequence)
-                .add(LogRecord.of(0, null, null))
-                .build();
+        var source = new SourceBatch(
+                producerId, (short) 0, sequence, false, part.getLast().source().codec());
         return DelayedAppends.of(mirror.partition())
-                .takeOver(new RecordBatch(header, 0), records)
+                .takeOver(source, records)
                 .tryMap(code -> code == Errors.NONE
                         ? Result.of(true)
                         : Result.failed("delayed records cannot be stored now: " + code));

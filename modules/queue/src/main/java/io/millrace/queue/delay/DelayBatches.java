@@ -2,6 +2,7 @@ package io.millrace.queue.delay;
 
 import io.millrace.coordinator.delay.DelayLogCodec;
 import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
@@ -45,14 +46,19 @@ final class DelayBatches {
     /// @param codec numbered as in the attributes of a batch
     /// @return completes on the loop of `caller`
     Promise<ByteBuffer> build(Shard caller, BatchBuilder builder, int codec) {
-        if (codec == NOT_COMPRESSED) return Promise.completed(builder.build());
-        if (builder.maxSizeBytes() <= MAX_BYTES_ON_LOOP) return Promise.completed(compress(builder, codec));
+        if (codec == NOT_COMPRESSED || builder.maxSizeBytes() <= MAX_BYTES_ON_LOOP)
+            return Promise.completed(buildNow(builder, codec));
         return fileTasks
-                .submit(caller, () -> compress(builder, codec), builder::build, _ -> {})
-                .orElseGet(() -> Promise.completed(builder.build()));
+                .submit(caller, () -> buildNow(builder, codec), builder::build, _ -> {})
+                .orElseGet(() -> Promise.completed(
+                        builder.maxSizeBytes() > DelaySchedule.MAX_SMALL_BYTES
+                                ? buildNow(builder, codec)
+                                : builder.build()));
     }
 
-    private ByteBuffer compress(BatchBuilder builder, int codec) {
+    /// The same on the calling thread.
+    ByteBuffer buildNow(BatchBuilder builder, int codec) {
+        if (codec == NOT_COMPRESSED) return builder.build();
         try {
             return builder.compress(codecs.compressor(), codec, TopicConfig.defaultLevel(codec))
                     .orElseGet(builder::build);

@@ -1,6 +1,7 @@
 package io.millrace.queue.delay;
 
 import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
@@ -9,7 +10,6 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Shards;
 import io.millrace.request.RecordRangeReader.Chunk;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// Reads a partition of `__delayed_records` for its [DelayQueue], and appends to it. Belongs to the partition's
 /// loop.
 final class DelayLog {
-    private static final long MAX_READ_BYTES = 1 << 20;
 
     private record Task(long endOffset, Runnable work) {}
 
     private final DelayQueue.Dependencies dependencies;
     private final Partition partition;
+    private final DelayLogReader reader;
     private final Runnable onFailure;
     /// In the order of their offsets. [DelayQueueQueries] has one task at a time.
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
@@ -34,35 +34,27 @@ final class DelayLog {
     DelayLog(DelayQueue.Dependencies dependencies, Partition partition, Runnable onFailure) {
         this.dependencies = dependencies;
         this.partition = partition;
+        this.reader = new DelayLogReader(dependencies, partition);
         this.onFailure = onFailure;
     }
 
-    /// Reads the first records of a range.
-    Promise<Chunk> read(OffsetRange offsets) {
-        return dependencies.reader().read(dependencies.shard(), partition, offsets, _ -> true, MAX_READ_BYTES);
+    /// Passes the first records of a range to `whenRead`, which must keep no large record.
+    void readFirst(OffsetRange range, Consumer<Chunk> whenRead) {
+        reader.readFirst(range, unlessClosed(whenRead));
     }
 
-    /// Passes all records of a range to `whenRead`, or null if they cannot be read now.
+    /// The same with all records of a part of the log, or null if they cannot be read now.
     void readAll(OffsetRange range, Consumer<@Nullable List<LogRecord>> whenRead) {
-        readFrom(range.first(), range, new ArrayList<>(), whenRead);
+        reader.readAll(
+                range,
+                unlessClosed(chunk -> whenRead.accept(chunk instanceof Chunk.Records read ? read.records() : null)));
     }
 
-    private void readFrom(
-            long offset, OffsetRange range, List<LogRecord> found, Consumer<@Nullable List<LogRecord>> whenRead) {
-        if (offset >= range.end()) {
-            whenRead.accept(found);
-            return;
-        }
-        read(new OffsetRange(offset, range.end())).thenAccept(chunk -> {
-            if (isClosed) return;
-            switch (chunk) {
-                case Chunk.Failed _ -> whenRead.accept(null);
-                case Chunk.Records(var records, long next) -> {
-                    found.addAll(records);
-                    readFrom(next, range, found, whenRead);
-                }
-            }
-        });
+    private DelayLogReader.Use unlessClosed(Consumer<Chunk> whenRead) {
+        return chunk -> {
+            if (!isClosed) whenRead.accept(chunk);
+            return Promise.completed(true);
+        };
     }
 
     void append(DelayLogEntry entry) {
@@ -71,8 +63,11 @@ final class DelayLog {
 
     /// The entry is applied when it is committed.
     void append(DelayLogEntry entry, List<LogRecord> records) {
-        var batch = DelayBatches.ofEntry(entry, records, dependencies.clock().wallMs())
-                .build();
+        var builder = DelayBatches.ofEntry(entry, records, dependencies.clock().wallMs());
+        // on this loop, because a sweep must not overtake the copy of a record
+        var batch = entry instanceof DelayLogEntry.Stored copy && builder.maxSizeBytes() > DelaySchedule.MAX_SMALL_BYTES
+                ? dependencies.batches().buildNow(builder, copy.source().codec())
+                : builder.build();
         if (partition.append(new RecordBatch(batch, 0)).isEmpty()) onFailure.run();
     }
 

@@ -89,7 +89,13 @@ final class DelayQueue {
 
     /// What the queues of one event loop share.
     record Dependencies(
-            Shard shard, RecordRangeReader reader, DueBatchWriter writer, DueRecordMemory memory, Clock clock) {}
+            Shard shard,
+            RecordRangeReader reader,
+            LargeBatchTurns turns,
+            DelayBatches batches,
+            DueBatchWriter writer,
+            DueRecordMemory memory,
+            Clock clock) {}
 
     /// @param onClosed runs when the queue ends, because another node leads the partition, or its log has failed
     DelayQueue(Dependencies dependencies, Partition partition, Runnable onClosed) {
@@ -97,7 +103,7 @@ final class DelayQueue {
         this.partition = partition;
         this.log = new DelayLog(dependencies, partition, this::close);
         this.writer = dependencies.writer();
-        this.sender = new DueBatchSender(shard, partition, dependencies.reader(), writer);
+        this.sender = new DueBatchSender(dependencies, partition);
         this.clock = dependencies.clock();
         this.onClosed = onClosed;
         var topic = partition.id().topicId();
@@ -170,7 +176,7 @@ final class DelayQueue {
 
     private void readNext() {
         isReading = true;
-        log.read(new OffsetRange(nextOffset, roundEnd)).thenAccept(chunk -> {
+        log.readFirst(new OffsetRange(nextOffset, roundEnd), chunk -> {
             switch (chunk) {
                 case Chunk.Failed(var code) -> {
                     LOG.debug("{} cannot be read at offset {}: {}", partition, nextOffset, code);

@@ -8,9 +8,6 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
-import io.millrace.request.ColdReads;
-import io.millrace.request.FileTaskRunner;
-import io.millrace.request.RecordRangeReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -45,12 +42,11 @@ final class DelayQueues {
 
     private boolean isClosed;
 
-    DelayQueues(Shard shard, Shards shards, ShardContext context, DueBatchWriter writer, DueRecordMemory memory) {
-        this.shard = shard;
+    DelayQueues(Shards shards, ShardContext context, DelayQueue.Dependencies dependencies) {
+        this.shard = dependencies.shard();
         this.shards = shards;
         this.context = context;
-        var reader = new RecordRangeReader(context.codecs().reader(), new ColdReads(FileTaskRunner.of(context)));
-        this.dependencies = new DelayQueue.Dependencies(shard, reader, writer, memory, context.clock());
+        this.dependencies = dependencies;
     }
 
     /// The memory that the queues of all event loops share.

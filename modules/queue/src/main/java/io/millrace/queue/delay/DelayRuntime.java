@@ -8,8 +8,12 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ColdReads;
 import io.millrace.request.EffectiveConfig;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordRangeReader;
 import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.wire.KafkaRecordReader;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -23,6 +27,7 @@ public final class DelayRuntime {
     private final ShardContext context;
     private final Shards shards;
     private final DelayedRecords delayedRecords;
+    private final LargeBatchTurns turns;
 
     /// What is stored must not wait for what is delivered.
     private final PerShard<BrokerClients> storeClients;
@@ -42,7 +47,16 @@ public final class DelayRuntime {
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
         var memory = DelayQueues.newMemory(shards, context);
-        this.queues = new PerShard<>(shards, shard -> new DelayQueues(shard, shards, context, writer, memory));
+        this.turns = new LargeBatchTurns(shards, context.metrics().sharedHeap().heapBytes());
+        // without a limit: a stored batch is larger than the producer's batch, which may have been at the limit
+        var reader = new RecordRangeReader(
+                new KafkaRecordReader(Integer.MAX_VALUE), new ColdReads(FileTaskRunner.of(context)));
+        this.queues = new PerShard<>(
+                shards,
+                shard -> new DelayQueues(
+                        shards,
+                        context,
+                        new DelayQueue.Dependencies(shard, reader, turns, batches, writer, memory, context.clock())));
         var topicCreator = new AutoTopicCreator(quorum, shards, configs, newIds);
         this.delayedRecords =
                 new DelayedRecordWriter(topicCreator, storeClients::of, batches, context.clock(), this::findQueue);
@@ -60,7 +74,7 @@ public final class DelayRuntime {
 
     /// Creates the extension with which partitions hand their delayed records to this runtime.
     public PartitionExtension.Factory extensionFactory() {
-        return DelayedAppends.factory(context, shards, delayedRecords);
+        return DelayedAppends.factory(context, shards, delayedRecords, turns);
     }
 
     /// Counts, lists and purges the records that wait.

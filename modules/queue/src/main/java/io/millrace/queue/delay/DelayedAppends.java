@@ -1,5 +1,6 @@
 package io.millrace.queue.delay;
 
+import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
@@ -22,6 +23,8 @@ import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.TopicConfig;
 import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.WithheldRecords;
+import io.millrace.request.FileTaskRunner;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -71,6 +74,7 @@ public final class DelayedAppends implements PartitionExtension {
     private final ShardContext context;
     private final DelayedRecords delayedRecords;
     private final DelayedRecordMemory memory;
+    private final LargeBatchTurns turns;
 
     /// By producer id. None is empty.
     private final Map<Long, Queue> queues = new LinkedHashMap<>();
@@ -79,19 +83,25 @@ public final class DelayedAppends implements PartitionExtension {
     /// meantime.
     private final Map<Long, Promise<Boolean>> stores = new HashMap<>();
 
-    private DelayedAppends(Host host, ShardContext context, DelayedRecords delayedRecords, DelayedRecordMemory memory) {
+    private DelayedAppends(
+            Host host,
+            ShardContext context,
+            DelayedRecords delayedRecords,
+            DelayedRecordMemory memory,
+            LargeBatchTurns turns) {
         this.host = host;
         this.partition = host.partition();
         this.context = context;
         this.delayedRecords = delayedRecords;
         this.memory = memory;
+        this.turns = turns;
     }
 
     /// Creates this extension for the partitions of a node. The partitions of a shard share their memory limit.
-    static Factory factory(ShardContext context, Shards shards, DelayedRecords delayedRecords) {
+    static Factory factory(ShardContext context, Shards shards, DelayedRecords delayedRecords, LargeBatchTurns turns) {
         var largeBatches = new Semaphore(1);
         var memory = new PerShard<>(shards, _ -> new DelayedRecordMemory(largeBatches));
-        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()));
+        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()), turns);
     }
 
     /// The extension of this partition.
@@ -100,8 +110,8 @@ public final class DelayedAppends implements PartitionExtension {
     }
 
     /// Stores records that have waited for this partition in another cluster; see [DelayedRecords#store].
-    public Promise<Errors> takeOver(RecordBatch header, List<LogRecord> records) {
-        return delayedRecords.store(host.shard(), partition.id(), header, records);
+    public Promise<Errors> takeOver(SourceBatch source, List<LogRecord> records) {
+        return delayedRecords.store(host.shard(), partition.id(), source, records, () -> {});
     }
 
     /// The partition of `__delayed_records` in which the records for `target` wait.
@@ -215,9 +225,7 @@ public final class DelayedAppends implements PartitionExtension {
         queue.isStoring = true;
         var done = new Promise<Boolean>();
         stores.put(queue.producerId, done);
-        var stored = delayedRecords.store(
-                host.shard(), partition.id(), entry.batch(), entry.options().withheld());
-        stored.thenAccept(code -> {
+        storeRecords(queue, entry).thenAccept(code -> {
             stores.remove(queue.producerId, done);
             if (queue.isStoring) {
                 queue.isStoring = false;
@@ -227,6 +235,36 @@ public final class DelayedAppends implements PartitionExtension {
             done.complete(true);
             appendNext(queue);
         });
+    }
+
+    private Promise<Errors> storeRecords(Queue queue, Entry entry) {
+        var withheld = entry.options().withheld();
+        var compressed = withheld.compressed();
+        if (compressed == null) return storeFrom(entry.batch(), withheld.records(), () -> {});
+        return turns.run(
+                host.shard(),
+                endTurn -> unpack(queue, compressed)
+                        .flatMap(records -> records.isEmpty() || !queue.isStoring
+                                ? Promise.completed(Errors.REQUEST_TIMED_OUT)
+                                : storeFrom(compressed.batch(), records, endTurn)));
+    }
+
+    /// Empty if the batch has been refused while it waited, or the file threads are busy.
+    private Promise<List<LogRecord>> unpack(Queue queue, WithheldRecords.Compressed compressed) {
+        if (!queue.isStoring) return Promise.completed(List.of());
+        return FileTaskRunner.of(context)
+                .submit(host.shard(), compressed.unpack(), List::of, _ -> {})
+                .orElseGet(() -> Promise.completed(List.of()));
+    }
+
+    private Promise<Errors> storeFrom(RecordBatch batch, List<LogRecord> records, Runnable onPacked) {
+        var source = new SourceBatch(
+                batch.producerId(),
+                batch.producerEpoch(),
+                batch.baseSequence(),
+                batch.isTransactional(),
+                batch.codec());
+        return delayedRecords.store(host.shard(), partition.id(), source, records, onPacked);
     }
 
     private Promise<AppendResult> onStored(Entry entry, Errors code) {
@@ -243,7 +281,7 @@ public final class DelayedAppends implements PartitionExtension {
         if (partition.topic().equals(TopicNameRules.DELAYED_RECORDS))
             return Cancellations.isSmall(batch)
                     && Cancellations.fill(batch, 1, context.codecs().reader());
-        var withheld = options.withheld();
+        var withheld = options.withheld().records();
         return batch.recordCount() == 0
                 && !withheld.isEmpty()
                 && withheld.stream().allMatch(DueTime::isCancellation);

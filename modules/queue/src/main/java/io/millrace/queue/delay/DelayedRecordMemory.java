@@ -1,7 +1,6 @@
 package io.millrace.queue.delay;
 
-import io.millrace.model.record.LogRecord;
-import java.util.List;
+import io.millrace.replica.WithheldRecords;
 import java.util.concurrent.Semaphore;
 
 /// Limits the heap for delayed records that were taken out of their batches and are not stored yet. Belongs to the
@@ -35,9 +34,10 @@ final class DelayedRecordMemory {
         usedBytes -= bytes;
     }
 
-    static long sizeOf(List<LogRecord> records) {
-        long size = 0;
-        for (var record : records) size += record.sizeBytes() + OVERHEAD_BYTES;
+    static long sizeOf(WithheldRecords withheld) {
+        var compressed = withheld.compressed();
+        long size = compressed == null ? 0 : compressed.batch().sizeBytes();
+        for (var record : withheld.records()) size += record.sizeBytes() + OVERHEAD_BYTES;
         return size;
     }
 }

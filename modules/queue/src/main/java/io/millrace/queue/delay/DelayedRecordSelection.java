@@ -7,12 +7,14 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.TimeToLive;
 import io.millrace.replica.AppendResult.RecordError;
 import io.millrace.replica.AppendResult.Refused;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.BatchValidator;
+import io.millrace.replica.WithheldRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,9 +34,12 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// from it.
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
-    /// The delayed records of a batch may take this part of the heap: they are in memory without compression, and
-    /// more than once, when they are stored and when they are delivered.
-    private static final int HEAP_DIVISOR = 8;
+    /// The delayed records of a batch may take so much of the heap: they are in memory without compression when
+    /// they are stored and delivered. With the smallest heap, that is the default limit for a batch.
+    private static final int MAX_HEAP_PERCENT = 26;
+
+    private static final ByteBuffer EMPTY_KEY = ByteBuffer.allocate(0);
+    private static final List<Header> CANCELS = List.of(new Header(DueTime.CANCEL, null));
 
     private final RecordBatch batch;
     private final long defaultDelayMs;
@@ -42,12 +47,15 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     private final BitSet kept = new BitSet();
     private final List<LogRecord> delayed = new ArrayList<>();
     private final List<RecordError> errors = new ArrayList<>();
-    private final long maxDelayedBytes;
+
+    /// Above this size, delayed records are kept without their contents.
+    private final long maxKeptBytes;
+
     private long delayedBytes;
     private int index;
 
-    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long heapBytes) {
-        this.maxDelayedBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes / HEAP_DIVISOR;
+    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs, long maxKeptBytes) {
+        this.maxKeptBytes = maxKeptBytes;
         this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;
@@ -58,16 +66,18 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     static BatchValidator.Result select(
             BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs, long heapBytes) {
         var batch = valid.batch();
-        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, heapBytes);
+        long maxBytes = heapBytes == 0 ? Long.MAX_VALUE : heapBytes * MAX_HEAP_PERCENT / 100;
+        long maxKeptBytes = batch.isCompressed() ? DelaySchedule.MAX_SMALL_BYTES : maxBytes;
+        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs, maxKeptBytes);
         try {
             codecs.reader().read(batch, selection);
             if (!selection.errors.isEmpty()) return selection.invalid();
-            if (selection.delayedBytes > selection.maxDelayedBytes) return selection.tooLarge();
+            if (selection.delayedBytes > maxBytes) return selection.tooLarge(maxBytes);
             if (selection.delayed.isEmpty()) return valid;
             var rest = selection.kept.isEmpty()
                     ? batch.withoutRecords()
                     : codecs.filter().filter(batch, selection.kept, BatchFilter.NO_DELETE_HORIZON);
-            return new BatchValidator.Valid(new RecordBatch(rest, 0), List.copyOf(selection.delayed));
+            return new BatchValidator.Valid(new RecordBatch(rest, 0), selection.withheld(codecs.reader()));
         } catch (MalformedRecords e) {
             return new BatchValidator.Invalid(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
         }
@@ -87,20 +97,46 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     }
 
     private void delay(LogRecord record, long timeMs) {
-        if (admit(record)) delayed.add(dueAt(record.detachedFrom(batch), timeMs));
+        delayed.add(keepsContents(record) ? dueAt(record.detachedFrom(batch), timeMs) : withoutContents(record));
     }
 
     private void cancel(LogRecord cancellation) {
-        if (admit(cancellation)) delayed.add(cancellation.copy());
+        delayed.add(keepsContents(cancellation) ? cancellation.copy() : withoutContents(cancellation));
     }
 
-    /// Counts a record that is to be stored. False if the batch is too large with it.
-    private boolean admit(LogRecord record) {
+    /// Counts a record that is to be stored.
+    private boolean keepsContents(LogRecord record) {
         delayedBytes += record.sizeBytes();
-        return delayedBytes <= maxDelayedBytes;
+        return delayedBytes <= maxKeptBytes;
     }
 
-    private BatchValidator.Invalid tooLarge() {
+    private static LogRecord withoutContents(LogRecord record) {
+        return DueTime.isCancellation(record)
+                ? new LogRecord(record.offset(), 0, EMPTY_KEY, null, CANCELS)
+                : new LogRecord(record.offset(), 0, null, null, List.of());
+    }
+
+    private WithheldRecords withheld(RecordReader reader) {
+        if (delayedBytes <= maxKeptBytes) return new WithheldRecords(List.copyOf(delayed), null);
+        delayed.replaceAll(DelayedRecordSelection::withoutContents);
+        // the bytes of the request are released as soon as it is refused
+        var copy = new RecordBatch(
+                ByteBuffer.allocate(batch.sizeBytes()).put(batch.bytes()).flip(), 0);
+        return new WithheldRecords(
+                List.copyOf(delayed), new WithheldRecords.Compressed(copy, () -> selectAgain(copy, reader)));
+    }
+
+    private List<LogRecord> selectAgain(RecordBatch copy, RecordReader reader) {
+        var whole = new DelayedRecordSelection(copy, defaultDelayMs, nowMs, Long.MAX_VALUE);
+        try {
+            reader.read(copy, whole);
+            return whole.delayed;
+        } catch (MalformedRecords e) {
+            throw new IllegalStateException("a batch that was read before is malformed", e);
+        }
+    }
+
+    private BatchValidator.Invalid tooLarge(long maxDelayedBytes) {
         return new BatchValidator.Invalid(
                 Errors.MESSAGE_TOO_LARGE,
                 "the delayed records of the batch have %d bytes without compression, but the heap of the node allows %d"

@@ -5,6 +5,7 @@ import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.coordinator.delay.DelayLogPlacement;
+import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
@@ -12,7 +13,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
-import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
 import io.millrace.request.AutoTopicCreator;
@@ -65,20 +65,16 @@ final class DelayedRecordWriter implements DelayedRecords {
     }
 
     @Override
-    public Promise<Errors> store(Shard caller, PartitionId target, RecordBatch batch, List<LogRecord> records) {
-        var source = new SourceBatch(
-                batch.producerId(),
-                batch.producerEpoch(),
-                batch.baseSequence(),
-                batch.isTransactional(),
-                batch.codec());
+    public Promise<Errors> store(
+            Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records, Runnable onPacked) {
         return topicCreator
                 .createInternal(caller, TopicNameRules.DELAYED_RECORDS)
                 .flatMap(code -> code == Errors.NONE
-                        ? cancelElsewhere(caller, target, batch.codec(), records)
+                        ? cancelElsewhere(caller, target, source.codec(), records)
                         : Promise.completed(code))
-                .flatMap(
-                        code -> code == Errors.NONE ? store(caller, target, source, records) : Promise.completed(code));
+                .flatMap(code -> code == Errors.NONE
+                        ? storeIn(caller, target, source, records, onPacked)
+                        : Promise.completed(code));
     }
 
     /// Comes first: a failure makes the producer repeat its batch, which would cancel the batch's own later
@@ -94,11 +90,12 @@ final class DelayedRecordWriter implements DelayedRecords {
         return Promise.allOf(
                         others.entrySet(),
                         other -> limiter.submit(
-                                () -> store(
+                                () -> storeIn(
                                         caller,
                                         new PartitionId(target.topicId(), other.getKey()),
                                         source,
-                                        other.getValue()),
+                                        other.getValue(),
+                                        () -> {}),
                                 () -> Errors.NOT_LEADER_OR_FOLLOWER))
                 .map(codes -> codes.stream()
                         .filter(code -> code != Errors.NONE)
@@ -106,11 +103,12 @@ final class DelayedRecordWriter implements DelayedRecords {
                         .orElse(Errors.NONE));
     }
 
-    private Promise<Errors> store(Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records) {
+    private Promise<Errors> storeIn(
+            Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records, Runnable onPacked) {
         var entry = new Stored(target, caller.image().index(), source, records.size(), List.of());
         // a leader whose disk is full has to recognize cancellations without decompressing them
         int codec = records.stream().allMatch(DueTime::isCancellation) ? 0 : source.codec();
-        return write(caller, target, entry, records, codec);
+        return write(caller, target, entry, records, codec, onPacked);
     }
 
     @Override
@@ -120,20 +118,28 @@ final class DelayedRecordWriter implements DelayedRecords {
         if (keepsEpoch && !caller.image().level().includes(ClusterLevel.ABORTS_OF_DELAYED_RECORDS))
             return Promise.completed(Errors.NONE);
         var entry = new TransactionEnded(target, end.producerId(), end.firstLaterEpoch(), end.isCommit(), keepsEpoch);
-        return write(caller, target, entry, List.of(), 0);
+        return write(caller, target, entry, List.of(), 0, () -> {});
     }
 
     private Promise<Errors> write(
-            Shard caller, PartitionId target, DelayLogEntry entry, List<LogRecord> records, int codec) {
+            Shard caller,
+            PartitionId target,
+            DelayLogEntry entry,
+            List<LogRecord> records,
+            int codec,
+            Runnable onPacked) {
         var topic = caller.image().topic(TopicNameRules.DELAYED_RECORDS);
         if (topic.isEmpty()) return Promise.completed(Errors.LEADER_NOT_AVAILABLE);
         int index = DelayLogPlacement.indexOf(target, topic.get().partitions().size());
         return batches.build(caller, DelayBatches.ofEntry(entry, records, clock.wallMs()), codec)
-                .flatMap(batch -> LeaderAppends.append(
-                        clients.apply(caller),
-                        caller,
-                        new PartitionId(topic.get().id(), index),
-                        index,
-                        batch));
+                .flatMap(batch -> {
+                    if (batch.remaining() <= DelaySchedule.MAX_SMALL_BYTES) onPacked.run();
+                    return LeaderAppends.append(
+                            clients.apply(caller),
+                            caller,
+                            new PartitionId(topic.get().id(), index),
+                            index,
+                            batch);
+                });
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.queue.delay;
 
+import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
-import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
 import java.util.List;
@@ -18,10 +18,12 @@ interface DelayedRecords {
     /// other partitions of their [CancellationScope].
     ///
     /// @param target  where they are delivered; the caller leads it
-    /// @param batch   the batch of the producer that contained them; only its header counts
+    /// @param source  the batch of the producer that contained them
     /// @param records with the time at which they are due as their timestamp
+    /// @param onPacked runs if only a small batch is left of the records, which waits for its commit
     /// @return `NONE` when they are committed
-    Promise<Errors> store(Shard caller, PartitionId target, RecordBatch batch, List<LogRecord> records);
+    Promise<Errors> store(
+            Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records, Runnable onPacked);
 
     /// The records that the producer stored for `target` in this transaction will be delivered, or not, according
     /// to its outcome.

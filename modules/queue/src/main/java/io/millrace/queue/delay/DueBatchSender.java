@@ -1,5 +1,6 @@
 package io.millrace.queue.delay;
 
+import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.coordinator.delay.DelaySchedule.Delivery;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -7,52 +8,85 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.queue.delay.DueBatchWriter.Outcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
-import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /// Sends the batches of one [DelayQueue] to their topics. Those for one partition are sent in order, but without
 /// waiting for the response to the previous one. Belongs to the loop of the queue.
 final class DueBatchSender {
 
+    /// @param sent completes when the next batch may follow
+    private record Sending(Delivery delivery, Promise<Boolean> sent, Promise<Outcome> outcome) {}
+
     private final Shard shard;
     private final Partition log;
-    private final RecordRangeReader reader;
+    private final DelayLogReader reader;
     private final DueBatchWriter writer;
 
     /// For each partition with a batch that is not sent yet, completes when the last one is.
     private final Map<PartitionId, Promise<Boolean>> lastSent = new HashMap<>();
 
     /// @param log the partition in which the records have waited
-    DueBatchSender(Shard shard, Partition log, RecordRangeReader reader, DueBatchWriter writer) {
-        this.shard = shard;
+    DueBatchSender(DelayQueue.Dependencies dependencies, Partition log) {
+        this.shard = dependencies.shard();
         this.log = log;
-        this.reader = reader;
-        this.writer = writer;
+        this.reader = new DelayLogReader(dependencies, log);
+        this.writer = dependencies.writer();
     }
 
     /// Never completes if this node does not lead the log any more.
     Promise<Outcome> send(Delivery delivery) {
         var target = delivery.entry().target();
         var previous = lastSent.getOrDefault(target, Promise.completed(true));
-        var sent = new Promise<Boolean>();
-        lastSent.put(target, sent);
-        return recordsOf(delivery)
-                .flatMap(records -> writer.build(shard, delivery, records))
-                .flatMap(batch -> previous.flatMap(_ -> {
-                    var outcome = writer.write(shard, delivery, batch);
-                    lastSent.remove(target, sent);
-                    sent.complete(true);
-                    return outcome;
-                }));
+        var sending = new Sending(delivery, new Promise<>(), new Promise<>());
+        lastSent.put(target, sending.sent());
+        var records = delivery.records();
+        // the read begins afterwards, because its turn must not wait for a batch that needs a turn too
+        if (records == null) previous.thenAccept(_ -> readAndWrite(sending, new ReadPause()));
+        else
+            writer.build(shard, delivery, records).thenAccept(batch -> previous.thenAccept(_ -> write(sending, batch)));
+        return sending.outcome();
     }
 
-    /// The records of a delivery; empty if some of them are deleted.
-    private Promise<List<LogRecord>> recordsOf(Delivery delivery) {
-        var inMemory = delivery.records();
-        return inMemory != null
-                ? Promise.completed(inMemory)
-                : new RecordLookup(shard, log, reader, delivery.entry().offsets()).find();
+    private void readAndWrite(Sending sending, ReadPause pause) {
+        if (!log.isLeader()) return;
+        var offsets = sending.delivery().entry().offsets();
+        reader.readEach(offsets, chunk -> switch (chunk) {
+            case Chunk.Records(var records, var _) -> buildAndWrite(sending, inOrderOf(offsets, records));
+            case Chunk.Failed _ -> {
+                shard.loop().schedule(pause.nextNs(), () -> readAndWrite(sending, pause));
+                yield Promise.completed(false);
+            }
+        });
+    }
+
+    /// Empty if some of the records are deleted.
+    private static List<LogRecord> inOrderOf(List<Long> offsets, List<LogRecord> records) {
+        if (records.size() < offsets.size()) return List.of();
+        var byOffset = records.stream().collect(Collectors.toMap(LogRecord::offset, record -> record));
+        return offsets.stream()
+                .map(offset -> Objects.requireNonNull(byOffset.get(offset)))
+                .toList();
+    }
+
+    /// Completes when neither the records nor a large batch are in memory.
+    private Promise<Boolean> buildAndWrite(Sending sending, List<LogRecord> records) {
+        return writer.build(shard, sending.delivery(), records).flatMap(batch -> {
+            boolean isLarge = batch.remaining() > DelaySchedule.MAX_SMALL_BYTES;
+            write(sending, batch);
+            return isLarge ? sending.outcome().map(_ -> true) : Promise.completed(true);
+        });
+    }
+
+    private void write(Sending sending, ByteBuffer batch) {
+        var outcome = writer.write(shard, sending.delivery(), batch);
+        lastSent.remove(sending.delivery().entry().target(), sending.sent());
+        sending.sent().complete(true);
+        outcome.thenAccept(sending.outcome()::complete);
     }
 }

@@ -10,7 +10,8 @@
 /// - **Thread** [DelayedAppends] and [DelayQueue] belong to the loop of their partition.
 ///
 /// Read [DelayedAppends] first, then [DelayQueue]. [DelayQueues] starts and ends the queues.
-/// [DelayedQueries] counts, lists and purges the records that wait.
+/// [DelayedQueries] counts, lists and purges the records that wait. [LargeBatchTurns] limits the memory for
+/// large records.
 @NullMarked
 package io.millrace.queue.delay;
 

@@ -9,12 +9,12 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.BatchValidator;
 import io.millrace.replica.RecordScannerPool;
+import io.millrace.replica.WithheldRecords;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
 import io.millrace.wire.KafkaRecordReader;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DelayedRecordSelectionTest {
@@ -25,14 +25,15 @@ class DelayedRecordSelectionTest {
         var codecs = new BatchCodecs(reader, new KafkaBatchCompressor(reader), new KafkaBatchFilter(reader), scanners);
         var record = LogRecord.of(5, null, ByteBuffer.allocate(500));
         var batch = new RecordBatch(new BatchBuilder().add(record).add(record).build(), 0);
-        return DelayedRecordSelection.select(new BatchValidator.Valid(batch, List.of()), codecs, delayMs, 5, heapBytes);
+        return DelayedRecordSelection.select(
+                new BatchValidator.Valid(batch, WithheldRecords.NONE), codecs, delayMs, 5, heapBytes);
     }
 
     @Test
-    void theDelayedRecordsOfABatchMayTakeAnEighthOfTheHeap() {
-        assertInstanceOf(BatchValidator.Valid.class, select(60_000, 8_000));
-        assertInstanceOf(BatchValidator.Valid.class, select(0, 7_999));
-        var refused = assertInstanceOf(BatchValidator.Invalid.class, select(60_000, 7_999));
+    void theDelayedRecordsOfABatchMayTakeAboutAQuarterOfTheHeap() {
+        assertInstanceOf(BatchValidator.Valid.class, select(60_000, 3_847));
+        assertInstanceOf(BatchValidator.Valid.class, select(0, 3_846));
+        var refused = assertInstanceOf(BatchValidator.Invalid.class, select(60_000, 3_846));
         assertTrue(refused.toString().contains("MESSAGE_TOO_LARGE"), refused.toString());
     }
 }

@@ -8,10 +8,16 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Task;
 import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.BatchCompressor;
 import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.TopicConfig;
 import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.delay.OwedRecords;
+import io.millrace.wire.KafkaBatchCompressor;
+import io.millrace.wire.KafkaRecordReader;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +29,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// Puts the delayed records that a backup owes into this cluster's `__delayed_records`. Each batch has an offset in
 /// the copy as its sequence number, so the log recognizes what a second attempt stores again.
 final class DelayedRestore {
+
+    private static final BatchCompressor COMPRESSOR =
+            new KafkaBatchCompressor(new KafkaRecordReader(Integer.MAX_VALUE));
 
     /// Records are collected up to this size, so that small batches do not cost a commit each.
     private static final int MAX_PENDING_BYTES = 256 << 10;
@@ -92,7 +101,18 @@ final class DelayedRestore {
                 target, cluster.image().index(), source, owed.records().size(), List.of());
         var batch = new BatchBuilder().add(DelayLogCodec.encode(entry, backup.wallMs()));
         owed.records().forEach(batch::add);
-        return cluster.append(log, batch.build())
+        return cluster.append(log, compress(batch, owed.codec()))
                 .then(code -> code == Errors.NONE ? Task.done() : Task.failed(code.name()));
+    }
+
+    /// Without compression, a large record would be in memory twice.
+    private static ByteBuffer compress(BatchBuilder batch, int codec) {
+        if (codec == 0) return batch.build();
+        try {
+            return batch.compress(COMPRESSOR, codec, TopicConfig.defaultLevel(codec))
+                    .orElseGet(batch::build);
+        } catch (MalformedRecords e) {
+            throw new IllegalStateException("a batch that was just built is malformed", e);
+        }
     }
 }
