@@ -37,7 +37,7 @@ public enum Decoding {
 
     /// Data that becomes a string is in memory as bytes up to three times, as characters, and as the string.
     /// Arrays of that size also leave gaps in the heap.
-    private static final long COPIES_FOR_TEXT = 8;
+    private static final long COPIES_FOR_TEXT = 7;
 
     /// The data, and the payload that a schema reads.
     private static final long COPIES_BESIDE_TREE = 2;

@@ -115,7 +115,9 @@ class SchemaMemoryTest {
 
         assertTrue(TreeBudget.within(bytes * 9 / 10, budget -> Optional.of(schema.decode(null, payload, budget)))
                 .isEmpty());
-        assertTrue(TreeBudget.within(bytes * 5 / 2, budget -> Optional.of(schema.decode(null, payload, budget)))
+        // the validator of JSON has a tree of its own, which is not compact
+        long maxBytes = HeapSize.of(schema.decode(payload)) * 5 / 2;
+        assertTrue(TreeBudget.within(maxBytes, budget -> Optional.of(schema.decode(null, payload, budget)))
                 .isPresent());
     }
 
