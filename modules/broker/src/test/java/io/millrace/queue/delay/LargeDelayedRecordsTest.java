@@ -11,6 +11,7 @@ import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.queue.delay.LargeBatchTurns.Purpose;
 import io.millrace.replica.AppendOptions;
 import io.millrace.replica.AppendResult.Appended;
 import io.millrace.replica.Partition;
@@ -114,20 +115,24 @@ class LargeDelayedRecordsTest extends DelayNodeTest {
     }
 
     @Test
-    void theEventLoopsOfASmallHeapShareOneTurn() {
+    void theEventLoopsOfASmallHeapShareOneTurnAndSchedulesGoFirst() {
         var turns = new LargeBatchTurns(fixture.shards, 256 << 20);
-        var running = new ArrayList<Promise<Boolean>>();
-        for (var shard : fixture.shards.all()) {
-            var _ = turns.run(shard, _ -> {
-                running.add(new Promise<>());
-                return running.getLast();
+        var begun = new ArrayList<Purpose>();
+        var end = new Promise<Boolean>();
+        var asked = List.of(Purpose.WRITE, Purpose.WRITE, Purpose.SCHEDULE);
+        for (int i = 0; i < asked.size(); i++) {
+            var purpose = asked.get(i);
+            var _ = turns.run(fixture.shard(i % 2), purpose, _ -> {
+                begun.add(purpose);
+                return end;
             });
         }
         fixture.runAll();
-        assertEquals(1, running.size());
-        running.getFirst().complete(true);
+        assertEquals(List.of(Purpose.WRITE), begun);
+
+        end.complete(true);
         fixture.runAll();
-        assertEquals(2, running.size());
+        assertEquals(List.of(Purpose.WRITE, Purpose.SCHEDULE, Purpose.WRITE), begun);
     }
 
     private Stream<Partition> partitions() {

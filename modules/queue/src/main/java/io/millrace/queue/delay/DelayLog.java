@@ -6,6 +6,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.delay.LargeBatchTurns.Purpose;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shards;
 import io.millrace.request.RecordRangeReader.Chunk;
@@ -34,7 +35,7 @@ final class DelayLog {
     DelayLog(DelayQueue.Dependencies dependencies, Partition partition, Runnable onFailure) {
         this.dependencies = dependencies;
         this.partition = partition;
-        this.reader = new DelayLogReader(dependencies, partition);
+        this.reader = new DelayLogReader(dependencies, partition, Purpose.SCHEDULE);
         this.onFailure = onFailure;
     }
 

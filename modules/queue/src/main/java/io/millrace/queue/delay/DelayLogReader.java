@@ -5,6 +5,7 @@ import static io.millrace.coordinator.delay.DelaySchedule.MAX_SMALL_BYTES;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
+import io.millrace.queue.delay.LargeBatchTurns.Purpose;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -35,12 +36,14 @@ final class DelayLogReader {
     private final Partition partition;
     private final RecordRangeReader reader;
     private final LargeBatchTurns turns;
+    private final Purpose purpose;
 
-    DelayLogReader(DelayQueue.Dependencies dependencies, Partition partition) {
+    DelayLogReader(DelayQueue.Dependencies dependencies, Partition partition, Purpose purpose) {
         this.shard = dependencies.shard();
         this.partition = partition;
         this.reader = dependencies.reader();
         this.turns = dependencies.turns();
+        this.purpose = purpose;
     }
 
     /// Reads the first records of a range.
@@ -74,6 +77,7 @@ final class DelayLogReader {
     private Promise<Boolean> readInTurn(LongFunction<Promise<Chunk>> attempt, Use use) {
         return turns.run(
                 shard,
+                purpose,
                 _ -> attempt.apply(Long.MAX_VALUE)
                         .flatMap(chunk -> use.apply(chunk).map(_ -> true)));
     }

@@ -27,6 +27,7 @@ final class DelayQueueQueries {
     private static final long SLOW_COUNT_NS = 200_000_000;
 
     private static final int REUSE_FACTOR = 5;
+    private static final long MAX_REUSE_NS = 30_000_000_000L;
     static final Failed NOT_READY =
             new Failed(Errors.NOT_LEADER_OR_FOLLOWER, "a node is taking over the delayed records");
 
@@ -80,7 +81,9 @@ final class DelayQueueQueries {
         scan(schedule.count(topicId), answer -> {
             long endNs = clock.monotonicNs();
             if (answer instanceof DelayedAnswer.Counted && endNs - startNs > SLOW_COUNT_NS)
-                slowCounts.put(topicId, new SlowCount(answer, endNs + REUSE_FACTOR * (endNs - startNs)));
+                slowCounts.put(
+                        topicId,
+                        new SlowCount(answer, endNs + Math.min(MAX_REUSE_NS, REUSE_FACTOR * (endNs - startNs))));
             finish(answer);
         });
     }

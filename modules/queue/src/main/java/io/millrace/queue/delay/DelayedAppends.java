@@ -11,6 +11,7 @@ import io.millrace.model.record.Cancellations;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.delay.LargeBatchTurns.Purpose;
 import io.millrace.replica.AppendOptions;
 import io.millrace.replica.AppendResult;
 import io.millrace.replica.AppendResult.Refused;
@@ -243,6 +244,7 @@ public final class DelayedAppends implements PartitionExtension {
         if (compressed == null) return storeFrom(entry.batch(), withheld.records(), () -> {});
         return turns.run(
                 host.shard(),
+                Purpose.WRITE,
                 endTurn -> unpack(queue, compressed)
                         .flatMap(records -> records.isEmpty() || !queue.isStoring
                                 ? Promise.completed(Errors.REQUEST_TIMED_OUT)

@@ -6,6 +6,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.delay.DueBatchWriter.Outcome;
+import io.millrace.queue.delay.LargeBatchTurns.Purpose;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.request.RecordRangeReader.Chunk;
@@ -35,7 +36,7 @@ final class DueBatchSender {
     DueBatchSender(DelayQueue.Dependencies dependencies, Partition log) {
         this.shard = dependencies.shard();
         this.log = log;
-        this.reader = new DelayLogReader(dependencies, log);
+        this.reader = new DelayLogReader(dependencies, log, Purpose.WRITE);
         this.writer = dependencies.writer();
     }
 

@@ -13,26 +13,43 @@ final class LargeBatchTurns {
 
     private static final long HEAP_BYTES_PER_TURN = 256 << 20;
 
+    /// What a turn is for.
+    enum Purpose {
+        /// Reading for a log's schedule, which holds up the small records of that log meanwhile.
+        SCHEDULE,
+
+        /// Storing or delivering the batch. That compresses it, and takes much longer.
+        WRITE
+    }
+
     private final Shards shards;
 
     /// Belongs to the first event loop. Each waiting task stands for a request, or for one of a log's few reads.
     private final ConcurrencyLimiter limiter;
 
+    /// Writes pass this limiter first, so that a schedule does not wait for all of them.
+    private final ConcurrencyLimiter writes;
+
     LargeBatchTurns(Shards shards, long heapBytes) {
         this.shards = shards;
-        this.limiter = new ConcurrencyLimiter(Math.toIntExact(Math.max(1, heapBytes / HEAP_BYTES_PER_TURN)));
+        int turns = Math.toIntExact(Math.max(1, heapBytes / HEAP_BYTES_PER_TURN));
+        this.limiter = new ConcurrencyLimiter(turns);
+        this.writes = new ConcurrencyLimiter(turns);
     }
 
-    /// Runs `work` on the loop of `caller`, in the order of the calls; perhaps never if the node shuts down.
+    /// Runs `work` on the loop of `caller`, after earlier work of this purpose. It may never run
+    /// if the node shuts down.
     ///
     /// @param work must not wait for another turn. Its turn ends when it completes, or earlier if it runs its
     ///             argument. Then it must keep no large records
-    <T> Promise<T> run(Shard caller, Function<Runnable, Promise<T>> work) {
+    <T> Promise<T> run(Shard caller, Purpose purpose, Function<Runnable, Promise<T>> work) {
         var result = new Promise<T>();
         var first = shards.all().getFirst();
         Supplier<Promise<Boolean>> turn = () -> shards.call(caller, first, _ -> begin(work, result), () -> false);
+        Supplier<Promise<Boolean>> queued = () -> limiter.submit(turn, () -> false);
         Shards.execute(first, () -> {
-            var _ = limiter.submit(turn, () -> false); // only the limiter waits for the end of a turn
+            // only the limiters wait for the end of a turn
+            var _ = purpose == Purpose.WRITE ? writes.submit(queued, () -> false) : queued.get();
         });
         return result;
     }
