@@ -80,6 +80,7 @@ final class Year {
             for (; day <= lastDay; day++) {
                 live(day);
                 if (day % YearSamples.INTERVAL_DAYS == 0) sample(day);
+                else if (day % 2 == 0 && YearSamples.isCompared(day, lastDay)) measureIdleCpu();
             }
             awaitTasks(0);
             for (var replay : replaysOfKept) replay.run(cluster.clients("soak"));
@@ -122,6 +123,11 @@ final class Year {
         start(() -> {
             for (var replay : replays) replay.run(cluster.clients("soak"));
         });
+    }
+
+    private void measureIdleCpu() throws Exception {
+        awaitTasks(0);
+        samples.measureIdleCpu();
     }
 
     private void sample(int day) throws Exception {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,7 +36,7 @@ final class YearSamples {
     /// The parts of a path that differ between files of one kind: ids, offsets and numbers.
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{8,}|[0-9]+");
 
-    private static final Pattern SEGMENT_OF_DELAYS = Pattern.compile("__delayed_records-\\d+/\\d+\\..*");
+    private static final Pattern SEGMENT_OF_DELAYS = Pattern.compile("(__delayed_records-\\d+/\\d+)\\..*");
 
     /// Delivered records stay in their log for a good ten minutes, which no setting shortens.
     private static final Duration DELAY_LOG_KEPT = Duration.ofMinutes(13);
@@ -48,6 +49,9 @@ final class YearSamples {
 
     /// The names of the topics that stay, by their folders in the bucket.
     private final Map<String, String> topics = new HashMap<>();
+
+    /// The measurements since the last sample.
+    private DoubleSummaryStatistics idleCpus = new DoubleSummaryStatistics();
 
     YearSamples(YearCluster cluster, Admin admin, Path out) throws Exception {
         this.out = out;
@@ -62,9 +66,22 @@ final class YearSamples {
         }
     }
 
+    /// Whether a day is in the third month, or in the last month that has all its samples.
+    static boolean isCompared(int day, int lastDay) {
+        int end = day <= 3 * ShortDays.MONTH ? 3 * ShortDays.MONTH : lastDay - lastDay % INTERVAL_DAYS;
+        return day > end - ShortDays.MONTH && day <= end;
+    }
+
+    /// Adds a measurement to the next sample. Single measurements differ by more than the growth that is allowed.
+    void measureIdleCpu() throws Exception {
+        idleCpus.accept(IdleCpu.measure(node.pid()));
+    }
+
     /// Call it while nothing is written. It takes about six seconds, and partitions go dormant after ten.
     String sample(int day) throws Exception {
-        double idleCpu = IdleCpu.measure(node.pid());
+        measureIdleCpu();
+        double idleCpu = idleCpus.getAverage();
+        idleCpus = new DoubleSummaryStatistics();
         var histogram = Shell.run(
                 System.getProperty("java.home") + "/bin/jcmd", Long.toString(node.pid()), "GC.class_histogram");
         Files.writeString(out.resolve("heap-%03d.txt".formatted(day)), histogram);
@@ -107,9 +124,12 @@ final class YearSamples {
         return NUMBER.matcher(path).replaceAll("N");
     }
 
-    /// Recent segments of delayed records have no kind.
+    /// Recent segments of delayed records have no kind. The empty segment of an unused partition always counts.
     private String fileKind(String path) {
-        if (!SEGMENT_OF_DELAYS.matcher(path).matches()) return kind(path);
+        var segment = SEGMENT_OF_DELAYS.matcher(path);
+        if (!segment.matches()) return kind(path);
+        var records = node.data().resolve(segment.group(1) + ".log").toFile();
+        if (records.exists() && records.length() == 0) return kind(path);
         long writtenMs = node.data().resolve(path).toFile().lastModified();
         return System.currentTimeMillis() - writtenMs < DELAY_LOG_KEPT.toMillis() ? "" : kind(path);
     }
