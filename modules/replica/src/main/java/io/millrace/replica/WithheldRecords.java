@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The records that were taken out of a batch; see [PartitionExtension#withhold].
 ///
-/// @param records    in order; if they are `compressed`, each tells only its offset and whether it is a cancellation
+/// @param records    in order; if they are `compressed`, each tells only its offset and whether it cancels
 /// @param compressed their contents, if those are too large to stay in memory while the batch waits; else null
 public record WithheldRecords(
         List<LogRecord> records, @Nullable Compressed compressed) {

@@ -117,8 +117,8 @@ final class LoadedRecords {
         addByTime(target);
     }
 
-    /// The records for the next batch, in their order. They count until they are [released][#release]. A record that
-    /// is not whole comes alone.
+    /// The records for the next batch, in their order. They count until they are [released][#release]. A record
+    /// that is not whole comes alone.
     List<DueRecord> take(TargetPartition target, long nowMs) {
         var taken = new ArrayList<DueRecord>();
         long bytes = 0;

@@ -80,8 +80,8 @@ public final class SchemaRecordDecoder implements RecordDecoder {
         }
     }
 
-    /// The heap for decoding a key or a value: only a decoding that would exhaust the heap is given up. A large key
-    /// and a large value share it.
+    /// The heap for decoding a key or a value: only a decoding that would exhaust the heap is given up. A large
+    /// key and a large value share it.
     private static long maxBytes(ByteBuffer data, LogRecord record) {
         long otherBytes = record.sizeBytes() - data.remaining();
         return Math.max(MIN_DECODING_BYTES, HEAP_BYTES / 4 * 3 - 4 * otherBytes);

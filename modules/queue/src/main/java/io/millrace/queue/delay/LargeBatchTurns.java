@@ -7,7 +7,7 @@ import io.millrace.request.ConcurrencyLimiter;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Limits how many batches of more than [DelaySchedule#MAX_SMALL_BYTES] a node has in memory without compression.
+/// Limits how many batches of more than `DelaySchedule.MAX_SMALL_BYTES` a node has in memory without compression.
 /// A batch of a few kilobytes can decompress to a quarter of the heap. Any event loop may use it.
 final class LargeBatchTurns {
 
