@@ -169,13 +169,17 @@ class RatisMetadataLogTest extends MetadataLogContract {
     }
 
     @Test
-    void aFewLargeEntriesAreFollowedByASnapshot() throws IOException {
+    void aFewLargeEntriesAreFollowedByASnapshot() throws Exception {
         var log = lead(new RecordingReader(loop));
         proposeAll(log, Collections.nCopies(40, "x".repeat(RatisConfig.BYTES_PER_SNAPSHOT / 32)))
                 .forEach(loop::await);
 
         var snapshots = files("sm").getFirst().toFile();
-        loop.until(() -> Objects.requireNonNull(snapshots.list((_, name) -> name.endsWith(".md5"))).length > 0);
+        long deadlineNs = System.nanoTime() + 60_000_000_000L;
+        while (Objects.requireNonNull(snapshots.list((_, name) -> name.endsWith(".md5"))).length == 0) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, "no snapshot was taken");
+            Thread.sleep(10);
+        }
     }
 
     private void damageNewestSnapshot(Damage damage) throws IOException {
