@@ -117,7 +117,6 @@ final class EvenReplicas implements BalanceRule {
         if (!pair.target().hasAmpleSpaceFor(partition.sizeBytes())) return false;
         boolean isSameRack = pair.source().rack().equals(pair.target().rack());
         return isSameRack
-                || partition.copiesIn(pair.target().rack()) == 0
-                || partition.copiesIn(pair.source().rack()) > 1;
+                || partition.copiesIn(pair.target().rack()) < partition.copiesIn(pair.source().rack());
     }
 }

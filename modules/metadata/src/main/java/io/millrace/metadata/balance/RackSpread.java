@@ -1,5 +1,6 @@
 package io.millrace.metadata.balance;
 
+import java.util.List;
 import io.millrace.model.balance.Move;
 import io.millrace.model.balance.MoveReason;
 import java.util.Collections;
@@ -7,20 +8,18 @@ import java.util.Comparator;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Moves copies of a partition that share a rack to racks without one, so that a failed rack takes as few copies
-/// as possible.
+/// Spreads the copies of each partition evenly over the racks, so that a failed rack takes as few as possible.
 final class RackSpread implements BalanceRule {
 
     private final PlannedCluster cluster;
-    private final long racks;
+    private final List<PlannedNode> availableNodes;
+    private final boolean hasRacks;
     private final Iterator<PlannedPartition> remaining;
 
     RackSpread(PlannedCluster cluster) {
         this.cluster = cluster;
-        this.racks = cluster.availableNodes().stream()
-                .map(PlannedNode::rack)
-                .distinct()
-                .count();
+        this.availableNodes = cluster.availableNodes();
+        this.hasRacks = availableNodes.stream().map(PlannedNode::rack).distinct().count() > 1;
         this.remaining = cluster.partitions().stream()
                 .filter(PlannedPartition::canBeBalanced)
                 .iterator();
@@ -28,32 +27,32 @@ final class RackSpread implements BalanceRule {
 
     @Override
     public @Nullable Move next() {
-        while (remaining.hasNext()) {
+        while (hasRacks && remaining.hasNext()) {
             var partition = remaining.next();
-            if (partition.racks() >= Math.min(racks, partition.replicas().size())) continue;
+            if (partition.racks() == partition.replicas().size()) continue;
             var move = spread(partition);
             if (move != null) return move;
         }
         return null;
     }
 
-    /// Moves one copy. The last replica of the rack moves, which is not the preferred leader.
+    /// Moves one copy out of the fullest rack. The last replica there moves, which is not the preferred leader.
     private @Nullable Move spread(PlannedPartition partition) {
         var replicas = partition.replicas();
-        var usedRacks = replicas.stream().map(PlannedNode::rack).toList();
-        var source = replicas.reversed().stream()
-                .filter(node -> Collections.frequency(usedRacks, node.rack()) > 1)
-                .findFirst();
-        var target = cluster.availableNodes().stream()
-                .filter(node -> !usedRacks.contains(node.rack()) && node.hasAmpleSpaceFor(partition.sizeBytes()))
-                .min(Comparator.comparingInt(PlannedNode::replicas).thenComparingInt(PlannedNode::id));
-        if (source.isEmpty() || target.isEmpty()) return null;
-        var from = source.get();
-        var to = target.get();
+        var byCopiesInRack = Comparator.comparingInt((PlannedNode node) -> partition.copiesIn(node.rack()));
+        var source = Collections.max(replicas.reversed(), byCopiesInRack);
+        int copies = partition.copiesIn(source.rack());
+        var target = availableNodes.stream()
+                .filter(node -> partition.copiesIn(node.rack()) < copies - 1 && !replicas.contains(node))
+                .filter(node -> node.hasAmpleSpaceFor(partition.sizeBytes()))
+                .min(byCopiesInRack.thenComparingInt(PlannedNode::replicas).thenComparingInt(PlannedNode::id))
+                .orElse(null);
+        if (target == null) return null;
+        var rack = source.rack().isEmpty() ? "no rack" : "rack " + source.rack();
         return cluster.move(
                 partition,
-                replicas.stream().map(node -> node == from ? to : node).toList(),
+                replicas.stream().map(node -> node == source ? target : node).toList(),
                 MoveReason.SAME_RACK,
-                "two copies are in %s".formatted(from.rack().isEmpty() ? "no rack" : "rack " + from.rack()));
+                "two copies are in " + rack);
     }
 }

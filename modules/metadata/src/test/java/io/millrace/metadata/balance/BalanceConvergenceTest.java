@@ -78,6 +78,19 @@ final class BalanceConvergenceTest {
             }
         }
         checkCopies(layout);
+        checkRacks(layout);
+    }
+
+    /// No node could take a replica from a rack that has at least two replicas more than its own.
+    private static void checkRacks(TestLayout layout) {
+        var image = layout.image();
+        for (var state : layout.partitions()) {
+            var racks = state.replicas().stream().map(id -> image.node(id).orElseThrow().rack()).toList();
+            int most = racks.stream().mapToInt(rack -> Collections.frequency(racks, rack)).max().orElseThrow();
+            for (var node : image.nodes())
+                if (node.isActive() && !state.replicas().contains(node.id()))
+                    assertTrue(Collections.frequency(racks, node.rack()) >= most - 1, () -> racks + " of " + state);
+        }
     }
 
     private static void check(Move move, TestLayout layout) {
@@ -127,7 +140,7 @@ final class BalanceConvergenceTest {
     private static List<Integer> randomReplicas(int nodes, Random random) {
         var ids = new ArrayList<>(IntStream.rangeClosed(1, nodes).boxed().toList());
         Collections.shuffle(ids, random);
-        return ids.subList(0, 1 + random.nextInt(Math.min(nodes, 4)));
+        return ids.subList(0, 1 + random.nextInt(Math.min(nodes, 5)));
     }
 
     /// Partitions that were only on this node wait for it, so they are left out of the check.

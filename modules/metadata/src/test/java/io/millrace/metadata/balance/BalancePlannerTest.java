@@ -1,5 +1,6 @@
 package io.millrace.metadata.balance;
 
+import io.millrace.model.balance.Move;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -216,6 +217,27 @@ final class BalancePlannerTest {
         var move = layout.plan(1).getFirst();
         assertEquals(List.of(1, 3), move.to());
         assertEquals("two copies are in rack a", move.explanation());
+    }
+
+    @Test
+    void noRackKeepsThreeOfFiveReplicas() {
+        var layout = inRacks("aaabcc");
+        layout.addTopic("orders", List.of(1, 2, 3, 4, 5));
+        assertEquals(List.of(List.of(1, 2, 6, 4, 5)), layout.plan(9).stream().map(Move::to).toList());
+    }
+
+    @Test
+    void theReplicasOfAnEmptiedNodeStayInItsRack() {
+        var layout = inRacks("abcac");
+        layout.addTopic("orders", List.of(1, 2, 3));
+        layout.empty(3, "any");
+        assertEquals(List.of(1, 2, 5), layout.plan(1).getFirst().to());
+    }
+
+    private static TestLayout inRacks(String racks) {
+        var layout = new TestLayout();
+        for (int id = 1; id <= racks.length(); id++) layout.addNode(id, racks.substring(id - 1, id));
+        return layout;
     }
 
     @Test
