@@ -120,6 +120,11 @@ final class ClusterBalancer {
         isStopped = true;
     }
 
+    /// The nodes that have been down for longer than the grace time, also while balancing is off.
+    Set<Integer> lostNodes() {
+        return lostNodes;
+    }
+
     private void check() {
         if (isStopped) return;
         quorumLoop.schedule(CHECK_INTERVAL_NS, this::check);

@@ -183,6 +183,11 @@ public final class HealthMonitor {
         return observations.isUnreachableController(context.nodeId(), nowMs());
     }
 
+    /// Whether most voters have just said that they have no quorum, and cannot reach `controller`.
+    boolean isSilentForMostVoters(int controller) {
+        return observations.haveMostLost(quorum.image().properties().voters(), controller, nowMs());
+    }
+
     /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it loses.
     boolean isErratic() {
         return !report.erratic().isEmpty() && planner.isErratic(context.nodeId(), nowMs());

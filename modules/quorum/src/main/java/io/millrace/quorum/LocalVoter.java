@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import java.util.function.IntPredicate;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
@@ -58,6 +59,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     private final Loop quorumLoop;
     private final PeerChannels peerChannels;
     private final VoterRetirement retirement;
+    private final FormerVoters formerVoters;
     private volatile @Nullable MetadataLog log;
 
     /// Why the log could not be used when it was opened last. Logged once. Written by the thread that opens it.
@@ -87,6 +89,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         this.quorumLoop = quorumLoop;
         this.peerChannels = peerChannels;
         this.retirement = new VoterRetirement(clock, mayRetire, this::retire);
+        this.formerVoters = new FormerVoters(quorumLoop, peerChannels);
     }
 
     /// Opens the Raft log if this node was a voter before, or is the first node of its cluster. If the log cannot
@@ -362,9 +365,18 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         return context.peerAddresses().others();
     }
 
-    /// The process of the Raft leader has ended. The remaining voters start elections one after the other, a
+    /// Ends the wait for an overdue leader. A raised election timeout allows for voters that are all slow, and not
+    /// for a leader that is silent while the others hear each other. Runs on the quorum loop.
+    ///
+    /// @param isSilent whether most voters cannot reach a node
+    void replaceLeaderIf(IntPredicate isSilent) {
+        var open = log;
+        if (open != null) open.overdueLeader().stream().filter(isSilent).forEach(this::onLeaderGone);
+    }
+
+    /// The Raft leader has ended, or is cut off. The remaining voters start elections one after the other, a
     /// little apart, so that they do not split the votes.
-    void onLeaderProcessGone(int leader) {
+    void onLeaderGone(int leader) {
         var open = log;
         if (open == null) return;
         var remaining =
@@ -386,6 +398,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     void onControllerImage(ClusterImage image) {
         var voters = image.properties().voters();
         retirement.onVotersChanged(log == null || voters.isEmpty() || voters.contains(context.nodeId()));
+        if (log != null && voters.contains(context.nodeId())) formerVoters.contact(image);
     }
 
     private void retire() {

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import java.util.OptionalInt;
 import io.millrace.model.Promise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -118,9 +119,14 @@ public interface MetadataLog extends AutoCloseable {
     /// @param loop the executor on which the promise completes
     Promise<Outcome> changeVoters(List<Integer> nodes, Executor loop);
 
-    /// Starts an election at once, without waiting for the election timeout, because the process of the leader is
-    /// known to have ended.
+    /// Starts an election at once, without waiting for the election timeout, because the leader is known to have
+    /// ended or to be cut off.
     void startElection();
+
+    /// The leader that this voter still follows, although it has been silent for the configured election timeout.
+    default OptionalInt overdueLeader() {
+        return OptionalInt.empty();
+    }
 
     /// For how long this voter waits for others at present; zero if responses need no more time than usual.
     default Duration electionTimeout() {

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import java.util.Set;
 import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
@@ -171,8 +172,9 @@ public final class QuorumPeers {
         onControllerRoleLost();
         hasFoundController = true;
         controllerLocator.onLeaderElected(context.nodeId());
+        Supplier<Set<Integer>> lostNodes = () -> balancer == null ? Set.of() : balancer.lostNodes();
         var reconfiguration =
-                new VoterReconfiguration(context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels);
+                new VoterReconfiguration(context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels, lostNodes);
         var monitor = new NodeLivenessMonitor(
                 context, quorumLoop, clock, quorum::tryDecide, metadataCache, processProbe, reconfiguration, loopPing);
         livenessMonitor = monitor;
@@ -317,6 +319,7 @@ public final class QuorumPeers {
 
     private void onDemotionPlan(Map<Integer, String> plan) {
         if (livenessMonitor != null) livenessMonitor.applyDemotions(plan, health.isUnreachableController());
+        else localVoter.replaceLeaderIf(health::isSilentForMostVoters);
         handOverIfUnfit();
     }
 
@@ -393,7 +396,7 @@ public final class QuorumPeers {
     /// controller, the voters elect another one.
     private void onProcessEnded(int node) {
         if (livenessMonitor != null) livenessMonitor.onProcessEnded(node);
-        else localVoter.onLeaderProcessGone(node);
+        else localVoter.onLeaderGone(node);
     }
 
     /// Describes the metadata quorum, as the controller knows it.

@@ -1,5 +1,8 @@
 package io.millrace.quorum;
 
+import java.util.function.Supplier;
+import java.util.HashSet;
+import java.util.Set;
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
@@ -30,6 +33,7 @@ final class VoterReconfiguration {
     private final LocalController localController;
     private final MetadataCache metadataCache;
     private final PeerChannels peerChannels;
+    private final Supplier<Set<Integer>> lostNodes;
 
     /// Whether the voters are being changed.
     private boolean isInProgress;
@@ -37,29 +41,39 @@ final class VoterReconfiguration {
     /// The voters after the change in progress; empty if there is none.
     private List<Integer> pendingVoters = List.of();
 
+    /// The nodes that have failed to open a Raft log. They are asked again when no other node can do instead.
+    private final Set<Integer> failedNodes = new HashSet<>();
+
+    private boolean isOwnVoteNext;
+
+    /// @param lostNodes the nodes that have been down for so long that their votes move
     VoterReconfiguration(
             int self,
             Loop quorumLoop,
             MetadataLog log,
             LocalController localController,
             MetadataCache metadataCache,
-            PeerChannels peerChannels) {
+            PeerChannels peerChannels, Supplier<Set<Integer>> lostNodes) {
         this.self = self;
         this.quorumLoop = quorumLoop;
         this.log = log;
         this.localController = localController;
         this.metadataCache = metadataCache;
         this.peerChannels = peerChannels;
+        this.lostNodes = lostNodes;
     }
 
     /// Starts to change the voters if they are not the right ones.
     void checkVoters() {
         if (isInProgress) return;
         var image = metadataCache.newest();
-        var current = log.state().voters();
+        var state = log.state();
+        var current = state.voters();
         if (!current.contains(self)) return;
-        var wanted = VoterSelection.select(image, current, self);
-        if (!wanted.equals(current)) {
+        var wanted = VoterSelection.select(image, current, self, absences(state));
+        isOwnVoteNext = !wanted.contains(self);
+        if (wanted.equals(current)) failedNodes.clear();
+        if (!wanted.equals(current) && !isOwnVoteNext) {
             isInProgress = true;
             pendingVoters = wanted;
             startVoters(current, wanted);
@@ -67,6 +81,18 @@ final class VoterReconfiguration {
             isInProgress = true;
             localController.decide(new SetVoters(current), _ -> isInProgress = false);
         }
+    }
+
+    private VoterSelection.Absences absences(MetadataLog.State state) {
+        var unresponsive = new HashSet<>(failedNodes);
+        for (var voter : state.voterStatuses())
+            if (voter.contactAgeMs() > Quorum.CONTACT_TIMEOUT.toMillis()) unresponsive.add(voter.node());
+        return new VoterSelection.Absences(lostNodes.get(), unresponsive);
+    }
+
+    /// Whether the next step moves the vote of this node, which another controller has to do.
+    boolean isOwnVoteNext() {
+        return isOwnVoteNext;
     }
 
     /// Whether the only voter has got a second one, which is to take over from it. See [VoterSelection].
@@ -91,16 +117,10 @@ final class VoterReconfiguration {
 
     /// Has the new voters open their Raft logs, and then changes the voters.
     private void startVoters(List<Integer> current, List<Integer> wanted) {
-        var results = new ArrayList<Promise<RpcResult>>();
-        for (int node : wanted) {
-            if (current.contains(node)) continue;
-            results.add(peerChannels
-                    .channelTo(node, PeerChannels.Purpose.VOTER_STARTS)
-                    .send(PeerApi.START_VOTER, ByteBuffer.allocate(0), START_VOTER_TIMEOUT));
-        }
-        Promise.allOf(results).thenAccept(all -> {
+        var refusals = new ArrayList<Promise<String>>();
+        for (int node : wanted) if (!current.contains(node)) refusals.add(startVoter(node));
+        Promise.allOf(refusals).thenAccept(all -> {
             var refusal = all.stream()
-                    .map(VoterReconfiguration::refusal)
                     .filter(why -> !why.isEmpty())
                     .findFirst();
             if (refusal.isEmpty()) {
@@ -110,6 +130,18 @@ final class VoterReconfiguration {
                 finishLater();
             }
         });
+    }
+
+    /// Completes with the [#refusal].
+    private Promise<String> startVoter(int node) {
+        return peerChannels
+                .channelTo(node, PeerChannels.Purpose.VOTER_STARTS)
+                .send(PeerApi.START_VOTER, ByteBuffer.allocate(0), START_VOTER_TIMEOUT)
+                .map(result -> {
+                    var refusal = refusal(result);
+                    if (!refusal.isEmpty()) failedNodes.add(node);
+                    return refusal;
+                });
     }
 
     /// Why a node did not open its Raft log; empty when it did.
@@ -132,7 +164,11 @@ final class VoterReconfiguration {
         appendEntriesUntilDone(change);
         change.thenAccept(outcome -> {
             switch (outcome) {
-                case MetadataLog.Committed _ -> LOG.info("changed the voters to {}, from {}", wanted, current);
+                case MetadataLog.Committed _ -> {
+                    LOG.info("changed the voters to {}, from {}", wanted, current);
+                    // if this command fails, checkVoters repeats it
+                    if (!isHandingOver(wanted)) localController.decide(new SetVoters(wanted), _ -> {});
+                }
                 case MetadataLog.Lost(var why) -> LOG.info("cannot change the voters to {} now: {}", wanted, why);
             }
             finishLater();

@@ -1,5 +1,8 @@
 package io.millrace.quorum;
 
+import java.time.Duration;
+import io.millrace.quorum.ratis.RatisStorage;
+import io.millrace.quorum.ratis.ElectionTimes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -76,6 +79,39 @@ class RatisVotersTest extends VotersContract {
             return !before.leads();
         });
         assertEquals(successor.node(), leader().node());
+    }
+
+    /// The older disk does not know the other two voters, so it gives them no vote.
+    @Test
+    void aVoterFromBeforeTheVotesMovedDoesNotHoldUpTheFirstElection() throws IOException {
+        try (var group = new VoterGroup(voters)) {
+            group.start(List.of(1, 2, 3));
+            group.change(List.of(1, 2, 3));
+            group.stopAllAtOnce();
+            var log = dir.resolve("node-1");
+            var copy = dir.resolve("copy");
+            try (var files = Files.walk(log)) {
+                for (var file : files.toList()) Files.copy(file, copy.resolve(log.relativize(file)));
+            }
+            group.start(List.of(1, 2, 3, 4, 5));
+            group.change(List.of(1, 2, 3, 4, 5));
+            voters.runUntil(() -> {
+                var leader = group.leader();
+                leader.log().transferLeadership(List.of(1));
+                return leader.node() == 1;
+            });
+            group.change(List.of(1, 4, 5));
+            group.commit("after the move");
+            group.stopAll();
+            Files.move(log, dir.resolve("lost"));
+            Files.move(copy, log);
+        }
+        var times = new ElectionTimes(Duration.ofSeconds(1), Duration.ofHours(1));
+        var restarted = new RatisVoters(dir, (path, cluster, node) -> new RatisStorage(path, cluster, node, times));
+        try (var group = new VoterGroup(restarted)) {
+            group.start(List.of(1, 4, 5));
+            assertEquals(List.of(1, 4, 5), group.leader().log().state().voters());
+        }
     }
 
     /// A late response says nothing about the current state of the other voters.

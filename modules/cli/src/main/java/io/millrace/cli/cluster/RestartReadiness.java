@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import java.util.Objects;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.client.RequestSender;
 import io.millrace.client.cluster.ClusterState;
@@ -60,10 +61,11 @@ record RestartReadiness(
 
     /// Nodes become voters a moment after they have joined. Until then, the loss of one node can stop the quorum.
     static int missingVoters(List<NodeStatus> nodes, int voters) {
-        int candidates = (int) nodes.stream()
+        var racks = nodes.stream()
                 .filter(node -> node.roles().isController() && node.movesTo().isEmpty())
-                .count();
-        return Math.max(0, VoterCount.forNodes(candidates) - voters);
+                .map(node -> Objects.requireNonNullElse(node.node().rack(), ""))
+                .toList();
+        return Math.max(0, VoterCount.forRacks(racks) - voters);
     }
 
     /// Voters report their progress with the next heartbeats. While the metadata keeps changing they always seem to

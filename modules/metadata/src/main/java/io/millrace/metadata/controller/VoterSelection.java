@@ -3,60 +3,51 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.placement.NodeSettings;
-import io.millrace.model.VoterCount;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Selects the voters of the metadata quorum: as many as [VoterCount] says, except for the moment in which a
-/// single voter hands over to another node.
+/// Selects the next voters of the metadata quorum: one step from the current voters towards the [TargetVoters].
+///
+/// A step moves one vote. It adds or removes two votes, since an even number tolerates no more failures than one
+/// voter less. The number is even only while a leader that has to leave hands over to a new voter.
 public final class VoterSelection {
 
     /// The fewest voters of which one may fail.
     static final int MIN_REDUNDANT_VOTERS = 3;
 
-    private VoterSelection() {}
-
-    /// The target voters, sorted. Current voters stay while they are registered and not too many. New ones are
-    /// active nodes, preferably from other racks. Nodes that are being emptied leave, except the leader: it first
-    /// has to hand over to another voter. An emptied voter also stays while the nodes that could replace it are
-    /// down, if the metadata would otherwise depend on one disk. A voter that has become a broker leaves in the
-    /// same way. Dedicated controllers are chosen before combined nodes.
+    /// What the controller knows about nodes besides the image.
     ///
-    /// @param current the current voters
-    /// @param leader  the leader of the metadata log; always in the result
-    public static List<Integer> select(ClusterImage image, List<Integer> current, int leader) {
-        if (!isCandidate(image, leader)) return withSuccessor(image, current, leader);
-        int targetCount = VoterCount.forNodes((int) image.nodes().stream()
-                .filter(node -> isCandidate(image, node.id()))
-                .count());
-        var voters = new ArrayList<>(List.of(leader));
-        voters.addAll(unfencedFirst(image, current, id -> id != leader && isCandidate(image, id)));
-        var candidate = nextCandidate(image, voters);
-        while (voters.size() < targetCount && candidate.isPresent()) {
-            voters.add(candidate.get().id());
-            candidate = nextCandidate(image, voters);
-        }
-        if (voters.size() < MIN_REDUNDANT_VOTERS)
-            voters.addAll(unfencedFirst(image, current, id -> !isCandidate(image, id)));
-        int count = Math.min(targetCount, voters.size());
-        int oddCount = count % 2 == 0 ? count - 1 : count;
-        return voters.stream().limit(oddCount).sorted().toList();
+    /// @param lost         nodes that have been down for longer than the grace time
+    /// @param unresponsive voters that are out of contact, and other nodes that have failed to open a Raft log
+    public record Absences(Set<Integer> lost, Set<Integer> unresponsive) {
+
+        public static final Absences NONE = new Absences(Set.of(), Set.of());
     }
 
-    /// The registered voters that match `filter`, the fenced ones last.
-    private static List<Integer> unfencedFirst(ClusterImage image, List<Integer> voters, Predicate<Integer> filter) {
-        return voters.stream()
-                .distinct()
-                .filter(filter)
-                .flatMap(id -> image.node(id).stream())
-                .sorted(Comparator.comparing(Node::isFenced).thenComparingInt(Node::id))
-                .map(Node::id)
-                .toList();
+    private final ClusterImage image;
+    private final List<Integer> current;
+    private final int leader;
+    private final Absences absences;
+
+    private VoterSelection(ClusterImage image, List<Integer> current, int leader, Absences absences) {
+        this.image = image;
+        this.current = current;
+        this.leader = leader;
+        this.absences = absences;
+    }
+
+    /// The voters after the next step, sorted; `current` if nothing should change now. If the result lacks the
+    /// leader, that has to hand over to another voter first.
+    ///
+    /// @param current the current voters, sorted
+    /// @param leader  the leader of the metadata log
+    public static List<Integer> select(ClusterImage image, List<Integer> current, int leader, Absences absences) {
+        var selection = new VoterSelection(image, current, leader, absences);
+        return isCandidate(image, leader) ? selection.nextStep() : selection.withSuccessor();
     }
 
     /// Whether a node may become or remain a voter. The first node leads before it is registered.
@@ -65,25 +56,106 @@ public final class VoterSelection {
                 && !NodeSettings.of(image, node).isEmptied();
     }
 
-    /// The current voters if one of them can take over from the leader, else the leader and another node.
-    private static List<Integer> withSuccessor(ClusterImage image, List<Integer> current, int leader) {
-        boolean hasSuccessor = current.stream()
-                .anyMatch(id -> id != leader
-                        && isCandidate(image, id)
-                        && image.node(id).filter(Node::isActive).isPresent());
-        var voters = new TreeSet<>(
-                current.stream().filter(id -> image.node(id).isPresent()).toList());
-        if (!hasSuccessor) nextCandidate(image, current).ifPresent(node -> voters.add(node.id()));
+    private List<Integer> nextStep() {
+        var target = target();
+        boolean isOnlyForBalance = target.size() <= current.size()
+                && current.size() % 2 == 1
+                && nodes(current).filter(this::isEligible).count() == current.size();
+        // A voter that is down is expected back, and the quorum takes no further risk meanwhile.
+        if (isOnlyForBalance && nodes(current).anyMatch(this::isDown)) return current;
+        return stepsTowards(target).stream()
+                .min(Comparator.comparingInt((List<Integer> voters) -> -spareVotes(voters))
+                        .thenComparingLong(this::countIndispensableRacks)
+                        .thenComparing(voters -> !voters.contains(leader)))
+                .orElse(current);
+    }
+
+    private List<Integer> target() {
+        var eligible = image.nodes().stream().filter(this::isEligible).toList();
+        if (eligible.size() < MIN_REDUNDANT_VOTERS) return targetOfTooFew(eligible);
+        boolean isShrinking = TargetVoters.countFor(eligible) < current.size();
+        return TargetVoters.among(eligible, node -> isShrinking && isDown(node)).stream()
+                .map(Node::id)
+                .toList();
+    }
+
+    /// Lost and emptied voters stay while the nodes that could replace them are down. Otherwise the metadata would
+    /// depend on one disk. Only a cluster of one or two candidates has a single voter.
+    private List<Integer> targetOfTooFew(List<Node> eligible) {
+        long candidates = image.nodes().stream()
+                .filter(node -> isCandidate(image, node.id()))
+                .count();
+        var voters = Stream.concat(eligible.stream(), nodes(current).sorted(Comparator.comparing(this::isDown)))
+                .map(Node::id)
+                .distinct()
+                .limit(MIN_REDUNDANT_VOTERS)
+                .toList();
+        return Math.min(candidates, voters.size()) < MIN_REDUNDANT_VOTERS ? List.of(leader) : voters;
+    }
+
+    /// A voter keeps its vote while it restarts, but only a working node gets a vote.
+    private boolean isEligible(Node node) {
+        boolean isPresent = current.contains(node.id())
+                ? !(isDown(node) && absences.lost().contains(node.id()))
+                : node.isActive() && !isDown(node);
+        return isPresent && isCandidate(image, node.id());
+    }
+
+    private boolean isDown(Node node) {
+        return node.id() != leader && (node.isFenced() || absences.unresponsive().contains(node.id()));
+    }
+
+    /// The odd sets of voters that are one or two nodes closer to `target`, and whose size is not farther from it.
+    private List<List<Integer>> stepsTowards(List<Integer> target) {
+        var differing = symmetricDifference(current, target);
+        var steps = new ArrayList<List<Integer>>();
+        for (int first : differing)
+            for (int second : differing) steps.add(symmetricDifference(current, List.of(first, second)));
+        steps.removeIf(voters -> voters.size() % 2 == 0
+                || Math.abs(voters.size() - target.size()) > Math.abs(current.size() - target.size()));
+        return steps;
+    }
+
+    private static List<Integer> symmetricDifference(List<Integer> first, List<Integer> second) {
+        return Stream.concat(first.stream(), second.stream())
+                .filter(id -> first.contains(id) != second.contains(id))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// How many more of these voters may fail.
+    private int spareVotes(List<Integer> voters) {
+        return running(voters).size() - (voters.size() / 2 + 1);
+    }
+
+    /// The number of racks without which these voters have no majority.
+    private long countIndispensableRacks(List<Integer> voters) {
+        var running = running(voters);
+        return running.stream()
+                .map(Node::rack)
+                .distinct()
+                .filter(rack -> TargetVoters.countInRack(running, rack) > spareVotes(voters))
+                .count();
+    }
+
+    /// The current voters if one of them can take over from the leader, else these and another node.
+    private List<Integer> withSuccessor() {
+        var voters = new TreeSet<>(nodes(current).map(Node::id).toList());
+        var successors = image.nodes().stream()
+                .filter(node -> node.isActive() && isEligible(node))
+                .toList();
+        if (!successors.isEmpty() && successors.stream().noneMatch(node -> voters.contains(node.id())))
+            voters.add(TargetVoters.among(successors, _ -> false).getFirst().id());
         return List.copyOf(voters);
     }
 
-    private static Optional<Node> nextCandidate(ClusterImage image, List<Integer> voters) {
-        var racks = new HashSet<String>();
-        for (int id : voters) image.node(id).ifPresent(node -> racks.add(node.rack()));
-        return image.nodes().stream()
-                .filter(node -> node.isActive() && !voters.contains(node.id()) && isCandidate(image, node.id()))
-                .min(Comparator.comparing((Node node) -> node.roles().isBroker())
-                        .thenComparing(node -> racks.contains(node.rack()))
-                        .thenComparingInt(Node::id));
+    private List<Node> running(List<Integer> ids) {
+        return nodes(ids).filter(node -> !isDown(node)).toList();
+    }
+
+    /// Leaves out the nodes that are not registered.
+    private Stream<Node> nodes(List<Integer> ids) {
+        return ids.stream().flatMap(id -> image.node(id).stream());
     }
 }

@@ -64,6 +64,15 @@ public final class Observations {
                 > 1;
     }
 
+    /// Whether most of these nodes have just said that they have no quorum, and cannot reach `controller`.
+    public boolean haveMostLost(List<Integer> nodes, int controller, long nowMs) {
+        long witnesses = nodes.stream()
+                .flatMap(node -> report(node, nowMs).stream())
+                .filter(report -> report.hasLostController(controller))
+                .count();
+        return witnesses > nodes.size() / 2;
+    }
+
     /// See [HealthReport#stranded].
     public List<Integer> strandedNodes(int self, int controller, long nowMs) {
         return received.keySet().stream()

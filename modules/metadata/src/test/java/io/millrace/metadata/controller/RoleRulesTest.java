@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.controller.VoterSelection.Absences;
 import static io.millrace.model.NodeRoles.BROKER;
 import static io.millrace.model.NodeRoles.COMBINED;
 import static io.millrace.model.NodeRoles.CONTROLLER;
@@ -56,14 +57,14 @@ class RoleRulesTest {
     @Test
     void brokersDoNotVoteAndDedicatedControllersComeFirst() {
         startAll(CONTROLLER, BROKER, COMBINED, CONTROLLER, CONTROLLER);
-        assertEquals(List.of(1, 4, 5), VoterSelection.select(cluster.image(), List.of(1), 1));
+        assertEquals(List.of(1, 4, 5), VoterSelection.select(cluster.image(), List.of(1), 1, Absences.NONE));
     }
 
     @Test
     void aBrokerThatHasRecoveredTheQuorumHandsOver() {
         startAll(CONTROLLER, BROKER);
-        assertEquals(List.of(1, 2), VoterSelection.select(cluster.image(), List.of(2), 2));
-        assertEquals(List.of(1), VoterSelection.select(cluster.image(), List.of(1, 2), 1));
+        assertEquals(List.of(1, 2), VoterSelection.select(cluster.image(), List.of(2), 2, Absences.NONE));
+        assertEquals(List.of(1), VoterSelection.select(cluster.image(), List.of(1, 2), 1, Absences.NONE));
     }
 
     @Test

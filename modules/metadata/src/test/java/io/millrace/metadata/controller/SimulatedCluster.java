@@ -1,5 +1,7 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.controller.VoterSelection.Absences;
+import java.util.TreeSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -329,11 +331,13 @@ final class SimulatedCluster {
     }
 
     private void setVoters(SimulatedNode leader) {
-        var voters = VoterSelection.select(image(), image().properties().voters(), leader.id());
         boolean isHandingOver = NodeSettings.of(image(), leader.id()).isEmptied();
         if (isHandingOver) return;
+        var current = new TreeSet<>(image().properties().voters());
+        current.add(leader.id());
+        var voters = VoterSteps.from(image(), List.copyOf(current), leader.id()).getLast();
         assertEquals(new Done(), execute(new SetVoters(voters)));
-        assertTrue(voters.contains(leader.id()) && voters.size() <= nodes.size(), voters::toString);
+        assertTrue(voters.size() <= nodes.size(), voters::toString);
         assertTrue(List.of(1, 3, 5).contains(voters.size()), voters::toString);
     }
 

@@ -1,5 +1,11 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.controller.VoterSelection.Absences;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.stream.Collectors;
+import java.util.Collections;
+import java.util.Random;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
@@ -17,7 +23,7 @@ class VoterSelectionTest {
         assertEquals(List.of(1, 2, 3), next(TestController.withNodes(1, 2, 3), 1, 1));
         assertEquals(List.of(1, 2, 3), next(TestController.withNodes(1, 2, 3, 4), 1, 1, 2, 3));
         assertEquals(List.of(1, 2, 3, 4, 5), next(TestController.withNodes(1, 2, 3, 4, 5), 1, 1, 2, 3));
-        assertEquals(List.of(2, 3, 4, 5, 6), next(TestController.withNodes(1, 2, 3, 4, 5, 6, 7), 4, 2, 3, 4, 5, 6));
+        assertEquals(List.of(1, 2, 3, 4, 5), next(TestController.withNodes(1, 2, 3, 4, 5, 6, 7), 4, 2, 3, 4, 5, 6));
     }
 
     @Test
@@ -103,12 +109,93 @@ class VoterSelectionTest {
         assertEquals(List.of(2), next(cluster, 2, 1, 2));
     }
 
+    @Test
+    void aVoteMovesToTheRackThatJoinsLast() {
+        assertEquals(List.of(1, 3, 4), next(inRacks("aabc"), 1, 1, 2, 3));
+    }
+
+    @Test
+    void threeVotersAreEnoughIfOneRackWouldHaveThreeOfFive() {
+        assertEquals(List.of(1, 4, 5), next(inRacks("aaabc"), 1, 1, 2, 3, 4, 5));
+    }
+
+    @Test
+    void noVoteMovesForBalanceWhileAVoterIsDown() {
+        var cluster = inRacks("aaabc");
+        var voters = List.of(1, 2, 3, 4, 5);
+        assertEquals(voters, VoterSelection.select(cluster.image(), voters, 1, new Absences(Set.of(), Set.of(4))));
+        cluster.fence(4);
+        assertEquals(voters, VoterSelection.select(cluster.image(), voters, 1, Absences.NONE));
+    }
+
+    @Test
+    void theVoteOfALostNodeMovesUnlessASingleVoterWouldBeLeft() {
+        assertEquals(List.of(1, 2, 4), afterLossOf(3, inRacks("aaaa"), 1, 2, 3));
+        assertEquals(List.of(2, 3, 5), afterLossOf(1, inRacks("aabbc"), 1, 2, 3, 4, 5));
+        assertEquals(List.of(1, 2, 3), afterLossOf(3, inRacks("abc"), 1, 2, 3));
+    }
+
+    @Test
+    void aNodeThatCannotOpenALogIsPassedOver() {
+        var absences = new Absences(Set.of(), Set.of(2));
+        assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aaaa").image(), List.of(1), 1, absences));
+    }
+
+    @Test
+    void anyVotersReachTheSameTargetWithoutAWeakerStepAndStayDuringRestarts() {
+        for (int seed = 0; seed < 500; seed++) {
+            var random = new Random(seed);
+            var racks = random.ints(random.nextInt(3, 10), 'a', 'a' + random.nextInt(1, 5))
+                    .mapToObj(Character::toString)
+                    .collect(Collectors.joining());
+            var cluster = inRacks(racks);
+            var start = random.ints(1, racks.length() + 1)
+                    .distinct()
+                    .limit(1 + 2L * random.nextInt(racks.length() < 5 ? 2 : 3))
+                    .sorted()
+                    .boxed()
+                    .toList();
+            var steps = VoterSteps.from(cluster.image(), start, start.getLast());
+            var target = VoterSteps.from(cluster.image(), List.of(1), 1).getLast();
+            var message = "seed %d, racks %s: %s".formatted(seed, racks, steps);
+
+            assertEquals(target, steps.getLast(), message);
+            assertEquals(racks.chars().distinct().count() >= 3, survivesAnyRack(target, racks), message);
+            for (int i = 1; i < steps.size(); i++) {
+                var before = steps.get(i - 1);
+                var after = steps.get(i);
+                assertEquals(2, before.size() + after.size() - 2 * before.stream().filter(after::contains).count(), message);
+                assertTrue(after.size() >= Math.min(before.size(), target.size()), message);
+                assertTrue(survivesAnyRack(after, racks) || !survivesAnyRack(before, racks), message);
+            }
+            cluster.fence(random.nextInt(2, racks.length() + 1));
+            assertEquals(target, VoterSelection.select(cluster.image(), target, 1, Absences.NONE), message);
+        }
+    }
+
+    private static boolean survivesAnyRack(List<Integer> voters, String racks) {
+        var used = voters.stream().map(id -> racks.charAt(id - 1)).toList();
+        return used.stream().allMatch(rack -> 2 * Collections.frequency(used, rack) < used.size());
+    }
+
+    private static List<Integer> afterLossOf(int id, TestController cluster, Integer... current) {
+        cluster.fence(id);
+        return VoterSelection.select(cluster.image(), List.of(current), 2, new Absences(Set.of(id), Set.of()));
+    }
+
+    /// A node for each letter.
+    private static TestController inRacks(String racks) {
+        var cluster = new TestController();
+        for (int id = 1; id <= racks.length(); id++) cluster.start(id, new Uuid(id, 1), racks.substring(id - 1, id));
+        return cluster;
+    }
+
     private static void empty(TestController cluster, int id) {
         cluster.set(ConfigResource.broker(id), "replicas.move.to", "any");
     }
 
     private static List<Integer> next(TestController cluster, int leader, Integer... current) {
-        return VoterSelection.select(cluster.image(), List.of(current), leader);
+        return VoterSelection.select(cluster.image(), List.of(current), leader, Absences.NONE);
     }
 
     private static void remove(TestController cluster, int id) {

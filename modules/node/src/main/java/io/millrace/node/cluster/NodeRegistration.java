@@ -147,7 +147,7 @@ public final class NodeRegistration {
     public void checkReplicas(RecoveryFiles files, LogDirectories directories)
             throws StartupException, InterruptedException {
         try {
-            var steps = new StartSteps(nodeId, incarnation, files, directories, quorum.image());
+            var steps = new StartSteps(nodeId, incarnation, files, directories, quorum.image(), files::loggedImage);
             for (var report = steps.advance(); report.isPresent(); report = steps.advance())
                 steps.onReported(quorum.image(), submitReport(report.get()));
         } catch (IOException e) {

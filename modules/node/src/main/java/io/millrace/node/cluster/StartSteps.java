@@ -1,5 +1,6 @@
 package io.millrace.node.cluster;
 
+import java.util.function.Supplier;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.controller.ControllerCommand;
@@ -35,12 +36,17 @@ public final class StartSteps {
     private final Queue<StartPlan.Step> steps;
 
     /// @param current the metadata of the quorum, with the registration
-    public StartSteps(int node, Uuid incarnation, RecoveryFiles files, LogDirectories directories, ClusterImage current)
+    /// @param logged  reads the metadata in the Raft log of this node; the empty image if there is none
+    public StartSteps(int node, Uuid incarnation, RecoveryFiles files, LogDirectories directories, ClusterImage current, Supplier<ClusterImage> logged)
             throws IOException {
         this.files = files;
         this.directories = directories;
         var lost = files.readLost();
-        this.plan = new StartPlan(node, incarnation, lost.orElseGet(files::copiedImage), lost.isPresent(), current);
+        var stored = lost.orElseGet(files::copiedImage);
+        // A node that has lost its vote while it was down has no copy, and Raft does not compare its log any more.
+        var voters = current.properties().voters();
+        if (stored.clusterId().isEmpty() && !voters.isEmpty() && !voters.contains(node)) stored = logged.get();
+        this.plan = new StartPlan(node, incarnation, stored, lost.isPresent(), current);
         var returned = new ArrayList<ReturnedReplica>();
         directories.returnedPartitions().forEach((id, epoch) -> returned.add(new ReturnedReplica(id, epoch)));
         this.steps = new ArrayDeque<>(plan.steps(returned, directories.lostPartitions()));

@@ -207,6 +207,16 @@ public final class RecoveryFiles {
         return image;
     }
 
+    /// The image at the end of the Raft log; empty without a readable log.
+    public synchronized ClusterImage loggedImage() {
+        try {
+            return log().exist() ? OfflineMetadataLog.read(log()).image() : ClusterImage.EMPTY;
+        } catch (IOException e) {
+            LOG.warn("cannot read the metadata log in {}: replicas that have moved away are set aside", logDir, e);
+            return ClusterImage.EMPTY;
+        }
+    }
+
     /// Stores the metadata of a node that has diverged, unless an earlier loss is still unchecked. Called before the
     /// quorum is closed, which sets a diverged Raft log aside.
     ///

@@ -45,12 +45,18 @@ final class ElectionBackoff {
         if (previous != null && previous.term() == term) onDelay(previous.atNs(), nowNs);
     }
 
+    /// Whether `node` has been in contact, but not within the configured timeout.
+    synchronized boolean isOverdue(int node, long nowNs) {
+        var last = lastContacts.get(node);
+        return last != null && nowNs - last.atNs() > configured.toNanos();
+    }
+
     /// A request has failed. The process of `node` may have ended, so its silence is no delay.
     synchronized void onFailure(int node) {
         lastContacts.remove(node);
     }
 
-    /// The process of the leader has ended. If the votes are split, the next election must follow soon.
+    /// The leader has ended, or is cut off. If the votes are split, the next election must follow soon.
     synchronized void reset() {
         factor = 1;
         onChanged.accept(configured);

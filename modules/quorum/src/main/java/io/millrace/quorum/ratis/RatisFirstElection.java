@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import org.apache.ratis.server.protocol.TermIndex;
 import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.SkippedTerms;
 import java.time.Duration;
@@ -22,7 +23,7 @@ final class RatisFirstElection {
     private final FirstElection rule;
     private final Supplier<List<Integer>> voters;
 
-    /// The other voters whose latest pre-vote was for this voter.
+    /// The other voters whose latest pre-vote was for this voter, or who are behind it.
     private final Set<Integer> supporters = new TreeSet<>();
 
     private boolean hasHadLeader;
@@ -46,7 +47,8 @@ final class RatisFirstElection {
         synchronized (this) {
             if (hasHadLeader || !request.getPreVote()) return response;
             if (!response.getServerReply().getSuccess()) {
-                supporters.remove(node);
+                if (isBehind(response, request)) supporters.add(node);
+                else supporters.remove(node);
                 return response;
             }
             supporters.add(node);
@@ -62,6 +64,14 @@ final class RatisFirstElection {
                 }
             };
         }
+    }
+
+    /// A voter with an older disk refuses a candidate that has got its vote since then. The candidate need not wait
+    /// for that voter, and must not: together with former voters, it could be elected first.
+    private static boolean isBehind(RequestVoteReplyProto response, RequestVoteRequestProto request) {
+        return response.getLastEntry().getTerm() > 0
+                && response.getTerm() <= request.getCandidateTerm()
+                && TermIndex.valueOf(response.getLastEntry()).compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) < 0;
     }
 
     private static RequestVoteReplyProto refusal(RequestVoteReplyProto response, long term) {

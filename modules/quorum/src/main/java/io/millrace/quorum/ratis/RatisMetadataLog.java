@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import java.util.OptionalInt;
 import io.millrace.model.Promise;
 import io.millrace.model.system.Errno;
 import io.millrace.quorum.MetadataLog;
@@ -357,6 +358,12 @@ public final class RatisMetadataLog implements MetadataLog {
         } catch (IOException e) {
             LOG.info("this node cannot start an election now: {}", cause(e));
         }
+    }
+
+    @Override
+    public OptionalInt overdueLeader() {
+        int leader = state().leader();
+        return backoff.isOverdue(leader, System.nanoTime()) ? OptionalInt.of(leader) : OptionalInt.empty();
     }
 
     @Override

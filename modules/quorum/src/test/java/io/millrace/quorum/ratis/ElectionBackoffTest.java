@@ -1,5 +1,7 @@
 package io.millrace.quorum.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -32,6 +34,13 @@ class ElectionBackoffTest {
         hear(10, 5_000, 1);
         backoff.reset();
         assertEquals(List.of(2L, 4L, 8L, 1L), timeoutsInSeconds);
+    }
+
+    @Test
+    void aLeaderIsOverdueAfterTheConfiguredTimeoutWhateverTheBackoffIs() {
+        hear(10, 5_000, 1);
+        assertFalse(backoff.isOverdue(2, nowNs + 900_000_000));
+        assertTrue(backoff.isOverdue(2, nowNs + 1_100_000_000));
     }
 
     @Test

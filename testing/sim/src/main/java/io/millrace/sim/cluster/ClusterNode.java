@@ -81,6 +81,7 @@ final class ClusterNode {
     private final NodeSettings settings;
     private SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
+    private String rack;
     private boolean mayDiverge;
     private long heapBytes;
     private NodeRoles roles = NodeRoles.COMBINED;
@@ -92,6 +93,7 @@ final class ClusterNode {
         this.host = host;
         this.random = random;
         this.settings = settings;
+        this.rack = Host.rack(host.number());
         this.savedPeerAddresses = host == first ? "" : first.number() + " " + clusterAddress(first) + "\n";
     }
 
@@ -106,6 +108,15 @@ final class ClusterNode {
 
     Host host() {
         return host;
+    }
+
+    String rack() {
+        return rack;
+    }
+
+    /// The rack that its next processes register with.
+    void setRack(String rack) {
+        this.rack = rack;
     }
 
     NodeRoles roles() {

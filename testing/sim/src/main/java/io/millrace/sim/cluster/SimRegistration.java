@@ -1,5 +1,6 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.Endpoint;
@@ -81,7 +82,7 @@ final class SimRegistration {
                     var directories = running.logDirectories();
                     quorum.peers().startHeartbeats(running.incarnation(), directories::status);
                     directories.onRegistered();
-                    advance(new StartSteps(node.id(), running.incarnation(), files, directories, quorum.image()), next);
+                    advance(new StartSteps(node.id(), running.incarnation(), files, directories, quorum.image(), this::loggedImage), next);
                 }));
     }
 
@@ -92,7 +93,7 @@ final class SimRegistration {
                 node.id(),
                 running.incarnation(),
                 running.logDirectories().main().directoryId(),
-                Host.rack(node.id()),
+                node.rack(),
                 List.of(
                         new Endpoint(protocol, address.host(), ClusterNode.KAFKA_PORT, protocol),
                         new Endpoint(PeerAddresses.LISTENER, address.host(), address.port(), protocol)),
@@ -133,11 +134,17 @@ final class SimRegistration {
 
     private void onDiverged() throws IOException {
         onLostMetadata("its metadata has diverged");
-        var log = node.voterStorage();
-        files.saveIfDiverged(
-                quorum,
-                log.isEmpty() ? quorum.image() : node.host().simulation().raft().imageOf(log));
+        files.saveIfDiverged(quorum, node.voterStorage().isEmpty() ? quorum.image() : loggedImage());
         quorum.close();
+    }
+
+    private ClusterImage loggedImage() {
+        var log = node.voterStorage();
+        try {
+            return log.isEmpty() ? ClusterImage.EMPTY : node.host().simulation().raft().imageOf(log);
+        } catch (IOException e) {
+            throw new InvariantViolation("M1", "the metadata log of node %d cannot be read".formatted(node.id()), e);
+        }
     }
 
     private void attempt(FileWork work) {

@@ -48,6 +48,16 @@ public final class TestSites {
         return start(site);
     }
 
+    /// Starts the first cluster with only one of its nodes.
+    public TestSite startFirstNode(int nodes, Map<String, String> serverSettings) {
+        first.endDiskStalls();
+        var site = new Site(first, nodes, 2, serverSettings, random.split());
+        sites.add(site);
+        site.start(1);
+        until("the first node is ready", () -> site.isReady(1));
+        return new TestSite(this, site);
+    }
+
     /// Starts the first cluster, with an object store.
     public TestSite start(int nodes, SimBucket bucket, TieringConfig config) {
         first.endDiskStalls();

@@ -1,0 +1,28 @@
+package io.millrace.metadata.controller;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.millrace.metadata.controller.VoterSelection.Absences;
+import io.millrace.metadata.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Follows [VoterSelection] until the voters stay the same.
+final class VoterSteps {
+
+    private VoterSteps() {}
+
+    /// All sets of voters from `start` on. A leader that loses its vote hands over to another voter.
+    static List<List<Integer>> from(ClusterImage image, List<Integer> start, int firstLeader) {
+        var steps = new ArrayList<>(List.of(start));
+        int leader = firstLeader;
+        while (true) {
+            var next = VoterSelection.select(image, steps.getLast(), leader, Absences.NONE);
+            if (next.equals(steps.getLast())) return steps;
+            assertFalse(steps.contains(next), () -> "the votes move in a circle: " + steps);
+            if (!next.contains(leader))
+                leader = next.stream().filter(id -> VoterSelection.isCandidate(image, id) && image.node(id).isPresent()).findFirst().orElseThrow();
+            steps.add(next);
+        }
+    }
+}
