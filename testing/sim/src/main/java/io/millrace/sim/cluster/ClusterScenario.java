@@ -64,7 +64,11 @@ public enum ClusterScenario {
     ROLLBACKS,
 
     /// A topic grows in key order several times, while groups and an ordered queue read it.
-    SPLITS;
+    SPLITS,
+
+    /// Two to nine nodes join uneven racks in any order. Nodes and racks are lost, come back or are replaced, and
+    /// the cluster must survive what it says it survives.
+    ZONES;
 
     /// The name on the command line.
     public String option() {

@@ -114,7 +114,7 @@ public final class ClusterSimulation implements Simulation {
             this.timers = hasExpiry ? Timers.drawShort(random) : Timers.LONG;
         }
         this.hasQueue = spec == null ? scenario == ClusterScenario.QUEUES : spec.mix() == TieredWorkloads.Mix.QUEUE;
-        this.changesClocks = hasExpiry ? random.nextBoolean() : !hasQueue && scenario != ClusterScenario.DELAYS;
+        this.changesClocks = hasExpiry ? random.nextBoolean() : !hasQueue && scenario != ClusterScenario.DELAYS && scenario != ClusterScenario.ZONES;
         this.simulation = new SimulationContext(random.split(), trace);
         int size = spec != null ? spec.nodeCount() : drawSize();
         this.nextClientHost = Math.max(FIRST_CLIENT_HOST, size + 1);
@@ -123,11 +123,12 @@ public final class ClusterSimulation implements Simulation {
 
         if (spec != null) serverSettings.putAll(spec.settings());
         serverSettings.putAll(timers.settings());
+        boolean hasTimedWrites = scenario == ClusterScenario.SICKNESS || scenario == ClusterScenario.ZONES;
         // a run in which each write wakes a partition is costly
-        if (scenario != ClusterScenario.SICKNESS || random.nextBoolean()) serverSettings.putAll(Timers.dormancy(seed));
+        if (!hasTimedWrites || random.nextBoolean()) serverSettings.putAll(Timers.dormancy(seed));
         if (scenario == ClusterScenario.SICKNESS) serverSettings.putAll(SicknessRun.SETTINGS);
-        this.hasRollbacks =
-                scenario != ClusterScenario.SICKNESS && !simulation.hasReliableDisks() && random.nextBoolean();
+        if (scenario == ClusterScenario.ZONES) serverSettings.putAll(ZonesRun.SETTINGS);
+        this.hasRollbacks = !hasTimedWrites && !simulation.hasReliableDisks() && random.nextBoolean();
         if (hasRollbacks) serverSettings.putAll(DiskRollbacks.SETTINGS);
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
         this.tiering = spec == null ? null : new TieringRun(spec, simulation, layers, size, random.split());
@@ -158,6 +159,7 @@ public final class ClusterSimulation implements Simulation {
     private int drawSize() {
 
         if (scenario == ClusterScenario.LARGE) return LARGE_SIZE;
+        if (scenario == ClusterScenario.ZONES) return random.nextInt(2, 10);
         if (scenario == ClusterScenario.SICKNESS) return random.nextInt(3) == 0 ? 5 : 3;
         return random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
     }
@@ -177,14 +179,28 @@ public final class ClusterSimulation implements Simulation {
         if (scenario == ClusterScenario.SICKNESS) {
             var sickness = new SicknessRun(simulation, nodes, invariantChecker, random.split());
             recover(sickness.run(startNodes()));
+        } else if (scenario == ClusterScenario.ZONES) {
+            runZones();
         } else {
             recover(runFaults(startNodes()));
         }
     }
 
+    /// In some runs, the usual faults follow the losses.
+    private void runZones() {
+        var zones = new ZonesRun(simulation, nodes, invariantChecker, random.split());
+        var workloads = zones.run(startNodes());
+        if (random.nextInt(4) == 0) {
+            nemesis.start();
+            runFor(faultPhaseMs / 2);
+        }
+        recover(workloads);
+        zones.settle();
+    }
+
     private WorkloadContext startNodes() {
         if (tiering != null) tiering.start(nodes, invariantChecker);
-        boolean isGrowing = scenario == ClusterScenario.GROWTH;
+        boolean isGrowing = scenario == ClusterScenario.GROWTH || scenario == ClusterScenario.ZONES;
         // the nemesis starts the other nodes, as it restarts those that it has stopped
         var firstNodes = isGrowing ? nodes.subList(0, 1) : nodes;
         firstNodes.forEach(ClusterNode::start);
@@ -277,6 +293,7 @@ public final class ClusterSimulation implements Simulation {
     private boolean isBalanced() {
         return scenario == ClusterScenario.GROWTH
                 || scenario == ClusterScenario.REMOVALS
+                || scenario == ClusterScenario.ZONES
                 || scenario == ClusterScenario.LARGE;
     }
 
@@ -312,7 +329,7 @@ public final class ClusterSimulation implements Simulation {
     private boolean haveAllCopies() {
         return invariantChecker.latestImage().topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .allMatch(state -> !state.isReassigning() && state.inSync().size() >= MIN_COPIES);
+                .allMatch(state -> !state.isReassigning() && state.inSync().size() >= Math.min(MIN_COPIES, nodes.size()));
     }
 
     private SimKafkaClient newClient() {

@@ -41,6 +41,7 @@ public final class Main {
                          replaced (disks), clients also write delayed records (delays), share groups process
                          the records (shares), naive workers process a queue with many features at once (queues),
                          thirty nodes balance themselves (large), one node is slow or hard to reach (sickness),
+                         two to nine nodes in uneven racks lose nodes and whole racks (zones),
                          a streams group with standby and warm-up tasks processes the records (streams),
                          clusters come back from their object store after disasters (restores),
                          disks go back to snapshots, with their metadata, while clients run (rollbacks),

@@ -52,9 +52,10 @@ final class TimedWrites implements Workload {
         }
     }
 
-    /// A topic with three replicas, and one or three partitions.
+    /// A topic with up to three replicas, and one or three partitions.
     static Workload ofNewTopic(WorkloadContext context, WriteDeadlines deadlines) {
-        var spec = new TopicSpec("timed", context.random().nextInt(3) == 0 ? 1 : 3, 3, new TreeMap<>());
+        int replicas = context.isGrowing() ? TopicSpec.DEFAULT_REPLICAS : 3;
+        var spec = new TopicSpec("timed", context.random().nextInt(3) == 0 ? 1 : 3, replicas, new TreeMap<>());
         var factories = new ArrayList<TopicWorkload.WorkloadFactory>();
         for (int i = 0; i < spec.partitions(); i++) {
             int partition = i;

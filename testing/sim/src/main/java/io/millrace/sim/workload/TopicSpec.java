@@ -13,7 +13,7 @@ import java.util.TreeMap;
 record TopicSpec(String name, int partitions, int replicas, SortedMap<String, String> settings) {
 
     private static final int MAX_PARTITIONS = 4;
-    private static final int DEFAULT_REPLICAS = -1;
+    static final int DEFAULT_REPLICAS = -1;
     private static final int MAX_SEGMENT_MS = 10_000;
     private static final int MAX_SEGMENT_INDEX_BYTES = 300;
 

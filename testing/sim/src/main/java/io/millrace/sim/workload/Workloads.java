@@ -130,11 +130,11 @@ public final class Workloads {
         return new ArrayList<>(List.of(new ExpiryWorkload(context, timers)));
     }
 
-    /// Draws the workloads of a run with a sick node: timed writes, and at most one other kind of client.
+    /// Draws the workloads of a run with a sick node or a lost rack: timed writes, and at most one other client.
     public static List<Workload> drawWithTimedWrites(WorkloadContext context, WriteDeadlines deadlines) {
         var random = context.random();
         var workloads = new ArrayList<Workload>();
-        if (context.nodes() > 3 && random.nextBoolean()) workloads.add(new ReassignmentWorkload(context, true));
+        if (!context.isGrowing() && context.nodes() > 3 && random.nextBoolean()) workloads.add(new ReassignmentWorkload(context, true));
         workloads.add(TimedWrites.ofNewTopic(context, deadlines));
         switch (random.nextInt(16)) {
             case 0, 1 ->

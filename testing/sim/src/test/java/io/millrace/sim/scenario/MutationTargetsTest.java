@@ -33,7 +33,7 @@ class MutationTargetsTest {
                         RestoreMutationTest.mutations(),
                         RollbackMutationTest.mutations(),
                         ShareGroupMutationTest.mutations(),
-                        SicknessMutationTest.mutations(),
+                        SicknessMutationTest.mutations(), ZonesMutationTest.mutations(),
                         SplitScenarioTest.mutations(),
                         StreamsGroupScenarioTest.mutations(),
                         TieringMutationTest.mutations())

@@ -118,6 +118,12 @@ enum Scenario {
             new ClusterSimulation(ClusterScenario.SICKNESS, seed, trace).run();
         }
     },
+    ZONES {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ClusterSimulation(ClusterScenario.ZONES, seed, trace).run();
+        }
+    },
     SPLITS {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
