@@ -77,6 +77,12 @@ class SystemTestsScenario {
     }
 
     @Test
+    @Tag("zones")
+    void sevenNodesSurviveTheLossOfEachRack() {
+        run("zones");
+    }
+
+    @Test
     @Tag("year")
     void aNodeThatHasRunForAYearIsAsGoodAsNew() {
         run("year");

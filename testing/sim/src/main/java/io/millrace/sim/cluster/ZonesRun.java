@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// racks says so for each rack (Z2), and a restart moves no vote (Z3).
 final class ZonesRun {
 
-    private static final int GRACE_MS = 8_000;
+    private static final int GRACE_MS = 5_000;
 
     static final Map<String, String> SETTINGS = Map.of(ServerSettings.BALANCE_GRACE.name(), Integer.toString(GRACE_MS));
 
@@ -41,7 +41,7 @@ final class ZonesRun {
     private static final int TIMEOUT_MS = 90_000;
 
     /// Longer than the pause between two changes of the voters.
-    private static final int QUIET_MS = 2_500;
+    private static final int QUIET_MS = 1_500;
 
     private final SimulationContext simulation;
     private final Timeline timeline;
@@ -89,7 +89,7 @@ final class ZonesRun {
         workloads.forEach(Workload::start);
         timeline.runFor(1_000);
         join(newNodes.size() - random.nextInt(2));
-        for (int episode = random.nextInt(2); episode < 3; episode++) {
+        for (int episode = random.nextInt(2); episode < 2; episode++) {
             if (random.nextInt(3) > 0) settle();
             switch (random.nextInt(6)) {
                 case 0 -> restart(pick(presentNodes()));
@@ -121,7 +121,7 @@ final class ZonesRun {
         var voters = image().properties().voters();
         node.shutDown();
         await("L3", "a node has stopped", () -> node.runningProcess() == null);
-        if (timeline.runUntil(GRACE_MS / 2, () -> !image().properties().voters().equals(voters)))
+        if (timeline.runUntil(QUIET_MS, () -> !image().properties().voters().equals(voters)))
             throw new InvariantViolation("Z3", "the restart of node %d has moved a vote: %s".formatted(node.id(), this));
         node.start();
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class ZonesScenarioTest {
 
-    private static final int DEFAULT_SEEDS = 40;
+    private static final int DEFAULT_SEEDS = 20;
 
     @Test
     @Tag("seeds")

@@ -1,5 +1,6 @@
 package io.millrace.faults.soak;
 
+import org.apache.kafka.clients.consumer.Consumer;
 import io.millrace.checker.Findings;
 import io.millrace.faults.ConditionWait;
 import io.millrace.faults.PeriodicThread;
@@ -34,8 +35,17 @@ final class Readers {
     void readInGroup(Ledger ledger, String protocol) {
         var consumer = clients.consumer(Map.of("group.id", ledger.topic(), "group.protocol", protocol));
         consumer.subscribe(List.of(ledger.topic()));
-        var reader = ledger.reader("group");
-        start("group " + ledger.topic(), () -> {
+        read(ledger, "group", consumer);
+    }
+
+    /// Reads what the topic has now, which may be less than earlier readers have got.
+    void readFromStart(Ledger ledger) {
+        read(ledger, "last reader", clients.assignedConsumer(ledger.topic()));
+    }
+
+    private void read(Ledger ledger, String name, Consumer<String, String> consumer) {
+        var reader = ledger.reader(name);
+        start(name + " " + ledger.topic(), () -> {
             var records = consumer.poll(SoakClients.POLL);
             for (var record : records) if (record.value() != null) reader.onRead(record);
             return pollPauseMs;
