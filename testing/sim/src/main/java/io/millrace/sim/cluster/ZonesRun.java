@@ -163,6 +163,7 @@ final class ZonesRun {
         var loss = "the %s of nodes %s, with the voters %s"
                 .formatted(isSilent ? "isolation" : "end", ids, image().properties().voters());
         simulation.trace(() -> loss + (isPromised ? "" : ", which is not survived"));
+        if (isPromised && random.nextBoolean()) simulation.raft().backOffElections();
         lostNodes.addAll(ids);
         for (var victim : victims) {
             if (isSilent) cutOff(victim);

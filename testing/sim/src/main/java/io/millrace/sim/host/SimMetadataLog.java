@@ -1,5 +1,6 @@
 package io.millrace.sim.host;
 
+import java.util.OptionalInt;
 import io.millrace.model.Promise;
 import io.millrace.quorum.DivergedLogException;
 import io.millrace.quorum.FirstElection;
@@ -20,6 +21,7 @@ final class SimMetadataLog implements MetadataLog {
     private static final int MAX_ENTRY_BYTES = 4 << 20;
     private static final int MIN_ELECTION_TIMEOUT_MS = 500;
     private static final int MIN_INITIAL_TIMEOUT_MS = 150;
+    private static final int MAX_BACKOFF_FACTOR = 8;
     private static final int NO_LEADER = -1;
 
     /// Average number of ticks until a voter with a full disk has to write something.
@@ -48,6 +50,7 @@ final class SimMetadataLog implements MetadataLog {
     private long appliedIndex;
     private long lastContactNs;
     private long electionDueNs;
+    private int backoffFactor = 1;
     private boolean isApplyScheduled;
     private boolean hasFailed;
     private boolean hasDiverged;
@@ -177,7 +180,20 @@ final class SimMetadataLog implements MetadataLog {
 
     /// Restarts the election timer with a random timeout.
     void restartElectionTimer() {
-        restartElectionTimer(MIN_ELECTION_TIMEOUT_MS + process.random().nextInt(MIN_ELECTION_TIMEOUT_MS));
+        restartElectionTimer(backoffFactor * (MIN_ELECTION_TIMEOUT_MS + process.random().nextInt(MIN_ELECTION_TIMEOUT_MS)));
+    }
+
+    /// Raises the election timeout until the leader is known to be gone.
+    void backOff() {
+        backoffFactor = MAX_BACKOFF_FACTOR;
+        restartElectionTimer();
+    }
+
+    @Override
+    public OptionalInt overdueLeader() {
+        boolean isOverdue = nowNs() - lastContactNs > TimeUnit.MILLISECONDS.toNanos(2L * MIN_ELECTION_TIMEOUT_MS);
+        // A candidate of Ratis has no leader. Without a backoff, this voter would be a candidate by now.
+        return backoffFactor > 1 && isOverdue && leader != NO_LEADER && leader != node() ? OptionalInt.of(leader) : OptionalInt.empty();
     }
 
     /// Whether the election timer has expired.
@@ -340,6 +356,10 @@ final class SimMetadataLog implements MetadataLog {
 
     @Override
     public void startElection() {
+        if (backoffFactor > 1) {
+            backoffFactor = 1;
+            restartElectionTimer();
+        }
         if (leader != NO_LEADER && leader != node()) raft.scheduleElection(this);
     }
 

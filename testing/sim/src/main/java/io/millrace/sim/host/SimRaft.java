@@ -71,6 +71,11 @@ public final class SimRaft {
         root = new Snapshot(snapshot.branch).branch;
     }
 
+    /// Gives the voters their longest election timeout, as after an overload.
+    public void backOffElections() {
+        openLogs.values().forEach(SimMetadataLog::backOff);
+    }
+
     /// Whether the node has won the latest election.
     public boolean isLatestLeader(int node) {
         return root.latestLeader != null && root.latestLeader.log().node() == node;

@@ -8,11 +8,25 @@ import io.millrace.model.Promise;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The controller becomes unreachable while a node that is no voter has requests at it.
+/// The controller becomes unreachable.
 class FormerControllerTest {
 
     private final TestCluster cluster = new TestCluster(4, 1);
 
+    /// The voters would wait for four to eight seconds.
+    @Test
+    void aRaisedElectionTimeoutDoesNotDelayItsSuccessor() {
+        int former = cluster.controller();
+        var raft = cluster.node(former).host().simulation().raft();
+        cluster.runFor("the controller stays", 1_000, () -> raft.isLatestLeader(former));
+        raft.backOffElections();
+
+        TestCluster.process(cluster.node(former)).process().setPaused(true);
+
+        cluster.await("another voter leads", 2_500, () -> !raft.isLatestLeader(former));
+    }
+
+    /// A node that is no voter has requests at the controller.
     @Test
     void requestsDoNotWaitForTheirTimeouts() {
 
