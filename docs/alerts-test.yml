@@ -94,6 +94,45 @@ tests:
       - {eval_time: 68m, expr: &alert 'count(ALERTS{alertname="MillraceMissingReplicas",alertstate="firing"})'}
       - {eval_time: 71m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceSinglePointOfFailure
+    interval: 1m
+    input_series:
+      - series: 'millrace_failure_domains{job="millrace",instance="n1",kind="rack"}'
+        values: '3x120'
+      - series: 'millrace_failure_domains_critical{job="millrace",instance="n1",kind="rack"}'
+        values: '0x19 1x100'
+      - series: 'process_start_time_seconds{job="millrace",instance="n2"}'
+        values: '0x120'
+    promql_expr_test:
+      - {eval_time: 48m, expr: &alert 'count(ALERTS{alertname="MillraceSinglePointOfFailure",alertstate="firing"})'}
+      - {eval_time: 51m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceSinglePointOfFailure only with a second node
+    interval: 1m
+    input_series:
+      - series: 'millrace_failure_domains{job="millrace",instance="n1",kind="node"}'
+        values: '1x79 2x120'
+      - series: 'millrace_failure_domains_critical{job="millrace",instance="n1",kind="node"}'
+        values: '1x120'
+      - series: 'process_start_time_seconds{job="millrace",instance="n2"}'
+        values: '0x120'
+    promql_expr_test:
+      - {eval_time: 79m, expr: &alert 'count(ALERTS{alertname="MillraceSinglePointOfFailure",alertstate="firing"})'}
+      - {eval_time: 111m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceSinglePointOfFailure only after a rolling restart
+    interval: 1m
+    input_series:
+      - series: 'millrace_failure_domains{job="millrace",instance="n1",kind="node"}'
+        values: '3x120'
+      - series: 'millrace_failure_domains_critical{job="millrace",instance="n1",kind="node"}'
+        values: '2x120'
+      - series: 'process_start_time_seconds{job="millrace",instance="n2"}'
+        values: '0x19 1200x19 2400x19 3600x60'
+    promql_expr_test:
+      - {eval_time: 100m, expr: &alert 'count(ALERTS{alertname="MillraceSinglePointOfFailure",alertstate="firing"})'}
+      - {eval_time: 106m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceQuorumIsFar
     interval: 1m
     input_series:

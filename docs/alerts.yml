@@ -85,6 +85,17 @@ groups:
           summary: "{{ $value }} partitions have fewer replicas than their replication factor"
           action: "`millrace cluster balance` shows whether balancing is on, and what moves. If nodes are too few, add one."
 
+      # A single node or rack does not fire it, nor does a rolling restart, however many nodes it has.
+      - alert: MillraceSinglePointOfFailure
+        expr: |
+          max by (kind) (millrace_failure_domains_critical{job="millrace"} and millrace_failure_domains > 1) > 0
+            unless on () time() - process_start_time_seconds{job="millrace"} < 900
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "the loss of one {{ $labels.kind }} could stop writes or lose records"
+          action: "`millrace cluster describe` names it, with the reason and the remedy. See docs/operate/zones.md."
+
       - alert: MillraceQuorumIsFar
         expr: millrace_quorum_is_near{job="millrace"} == 0
         for: 30s

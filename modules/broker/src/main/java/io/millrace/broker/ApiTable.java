@@ -104,6 +104,7 @@ import io.millrace.request.ShareGroupLevelCheck;
 import io.millrace.request.coordinator.FindCoordinatorHandler;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerHandler;
+import io.millrace.wire.PrivateTag;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -281,7 +282,11 @@ public final class ApiTable {
         register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0, new ScramCredentialsHandler());
         var alterUserScramCredentials = new AlterScramCredentialsHandler(quorum, barrier, lastAdministrator);
         register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0, alterUserScramCredentials);
-        var describeQuorum = new DescribeQuorumHandler(loop -> quorum.peers().describe(loop), shardContext.clock());
+        var describeQuorum = new SequentialHandler<>(
+                new DescribeQuorumHandler(
+                        loop -> quorum.peers().describe(loop), shardContext.clock(), FileTaskRunner.of(shardContext)),
+                loops,
+                PrivateTag.FAULT_TOLERANCE::isIn);
         register(ApiKeys.DESCRIBE_QUORUM, 0, 2, describeQuorum);
         register(ApiKeys.UPDATE_FEATURES, 0, 2, new UpdateFeaturesHandler(quorum, barrier));
         var describeCluster = new SequentialHandler<>(

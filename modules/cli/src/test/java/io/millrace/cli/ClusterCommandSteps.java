@@ -109,6 +109,7 @@ public final class ClusterCommandSteps {
         run("produce", topic, "without node " + id, "--count", "10").exits(ExitCode.OK);
         assertEquals("fenced", node(id).get("state"));
         assertEquals(0L, json("cluster", "describe", "--json").get("offline"));
+        until("a risk", () -> run("cluster", "describe").out().contains("no majority of the voters would remain"));
         var refused = run("cluster", "wait", "--timeout", "1s").exits(ExitCode.FAILED);
         assertTrue(refused.err().contains("waiting: node " + id + " is not up"), refused.err());
         assertTrue(refused.err().contains("do not stop another node yet"), refused.err());
@@ -117,6 +118,10 @@ public final class ClusterCommandSteps {
     /// A restarted node catches up, and becomes the leader of its partitions by `elect-leaders`.
     public void leadsAgainAfterRestart(int id) {
         assertEquals(true, json("cluster", "wait", "--timeout", "60s", "--json").get("ready"));
+        until(
+                "no risk",
+                () -> json("cluster", "describe", "--json").get("faultTolerance") instanceof Map<?, ?> tolerance
+                        && Boolean.TRUE.equals(tolerance.get("survivesAnyNode")));
         assertTrue(areAllInSync(topic));
         run("topic", "elect-leaders").exits(ExitCode.OK);
         assertTrue(JsonTree.number(node(id), "leads") > 0);

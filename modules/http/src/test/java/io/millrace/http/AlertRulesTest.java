@@ -50,6 +50,8 @@ class AlertRulesTest {
             "millrace_disk_quota_used_bytes",
             "millrace_disk_size_bytes",
             "millrace_disk_stalled",
+            "millrace_failure_domains",
+            "millrace_failure_domains_critical",
             "millrace_late_batches_total",
             "millrace_partitioner_conflict",
             "millrace_link_lag_seconds",

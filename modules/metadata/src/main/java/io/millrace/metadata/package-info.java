@@ -7,6 +7,7 @@
 /// [io.millrace.metadata.balance.BalancePlanner] finds the replicas that should be on other nodes.
 /// [io.millrace.metadata.health.DemotionPlanner] finds the nodes that hold up the others.
 /// [io.millrace.metadata.placement.TargetSelection] chooses the nodes of new replicas.
+/// [io.millrace.metadata.tolerance.FaultTolerance] finds the nodes and racks that the cluster cannot lose.
 /// [io.millrace.metadata.rights.EffectiveRights] says what a client may do, also with copies of records.
 ///
 /// - **Responsible for** the controller's commands, their validation and their effects, and the encoding of

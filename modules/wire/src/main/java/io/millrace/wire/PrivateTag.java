@@ -114,6 +114,10 @@ public enum PrivateTag {
     HELD_RECORDS(20_000),
     COPIES(20_005),
 
+    // DescribeQuorum
+    /// Asks for this field in the response: what the cluster would survive (`ToleranceCodec`).
+    FAULT_TOLERANCE(20_210),
+
     // ElectLeaders
     PARTITION_RECOVERY(20_001),
 

@@ -282,7 +282,7 @@ class AdministrationScenario {
         });
         var described = CliRun.of(("cluster describe --command-config " + settings).split(" "))
                 .exits(0);
-        LinkOperator.assertShows(described.out(), "controller  unknown");
+        LinkOperator.assertShows(described.out(), "controller  unknown", "survives    unknown");
         assertFalse(described.err().contains("there is no controller"), described.err());
     }
 

@@ -161,6 +161,7 @@ class HttpAdminScenario {
             var topic = bob.get("topics/bills");
             assertTrue(topic.at("/settings").isNull() && topic.at("/size_bytes").isNull(), topic::toString);
             assertTrue(bob.get("cluster").at("/controller").isNull());
+            assertTrue(bob.get("cluster").at("/fault_tolerance").isNull());
         }
     }
 
@@ -184,6 +185,8 @@ class HttpAdminScenario {
             Await.until(
                     "new leaders",
                     () -> api.get("cluster").at("/offline_partitions").asInt() == 1);
+            Await.until("a risk", () -> values(api.get("cluster").at("/fault_tolerance/risks"), "reason")
+                    .contains("already-unwritable"));
             var state = api.get("cluster");
             assertEquals(
                     "[\"offline-partitions\",\"node\",\"under-replicated-partitions\"]",

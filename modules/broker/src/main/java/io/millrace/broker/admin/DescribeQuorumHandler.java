@@ -1,13 +1,16 @@
 package io.millrace.broker.admin;
 
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.tolerance.ToleranceCodec;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumView;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ClientEndpoint;
+import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.PrivateTag;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -34,17 +37,27 @@ public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumReq
 
     private final Function<Loop, Promise<QuorumView>> quorumView;
     private final Clock clock;
+    private final ToleranceListing tolerance;
 
     /// @param quorumView requests the controller's view of the quorum; the promise completes on the given loop
-    public DescribeQuorumHandler(Function<Loop, Promise<QuorumView>> quorumView, Clock clock) {
+    /// @param threads    for work that grows with the number of partitions
+    public DescribeQuorumHandler(Function<Loop, Promise<QuorumView>> quorumView, Clock clock, FileTaskRunner threads) {
         this.quorumView = quorumView;
         this.clock = clock;
+        this.tolerance = new ToleranceListing(threads);
     }
 
     @Override
     public Promise<DescribeQuorumResponseData> handle(RequestContext context, DescribeQuorumRequestData request) {
         if (!isAboutMetadata(request)) return Promise.completed(unknownTopic(context, request));
-        return quorumView.apply(context.shard().loop()).map(view -> response(context, view));
+        return quorumView.apply(context.shard().loop()).flatMap(view -> {
+            var response = response(context, view);
+            if (!PrivateTag.FAULT_TOLERANCE.isIn(request)) return Promise.completed(response);
+            return tolerance.report(context, view).map(report -> {
+                report.ifPresent(known -> PrivateTag.FAULT_TOLERANCE.add(ToleranceCodec.encode(known), response));
+                return response;
+            });
+        });
     }
 
     private static boolean isAboutMetadata(DescribeQuorumRequestData request) {

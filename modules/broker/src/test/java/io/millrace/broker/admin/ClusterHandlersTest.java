@@ -20,6 +20,7 @@ import io.millrace.quorum.QuorumView.Member;
 import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.FileTaskRunner;
 import io.millrace.request.ImmediateLoop;
 import io.millrace.request.MemoryLog;
 import io.millrace.request.TestRequests;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.Test;
 
 /// How the handlers describe a cluster of [three nodes][ThreeNodeImage].
 class ClusterHandlersTest {
+
+    private static final FileTaskRunner THREADS = new FileTaskRunner(Runnable::run);
 
     private static <Q extends ApiMessage, A extends ApiMessage> A send(
             ApiHandler<Q, A> handler, int version, Q request, ClusterImage image) {
@@ -150,7 +153,7 @@ class ClusterHandlersTest {
                 100,
                 List.of(new Member(7, 100, 40), new Member(8, 100, 0)),
                 List.of(new Member(9, -1, Long.MAX_VALUE)));
-        var handler = new DescribeQuorumHandler(_ -> Promise.completed(view), ImmediateLoop.CLOCK);
+        var handler = new DescribeQuorumHandler(_ -> Promise.completed(view), ImmediateLoop.CLOCK, THREADS);
         for (int version = 0; version <= 2; version++) {
             var response = send(handler, version, aboutMetadata(), ThreeNodeImage.with());
             var partition = response.topics().getFirst().partitions().getFirst();
@@ -178,7 +181,7 @@ class ClusterHandlersTest {
 
     @Test
     void aQuorumWithoutLeaderReturnsARetriableError() {
-        var handler = new DescribeQuorumHandler(_ -> Promise.completed(QuorumView.NONE), ImmediateLoop.CLOCK);
+        var handler = new DescribeQuorumHandler(_ -> Promise.completed(QuorumView.NONE), ImmediateLoop.CLOCK, THREADS);
         var response = send(handler, 2, aboutMetadata(), ThreeNodeImage.with());
         assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), response.errorCode());
         var other = DescribeQuorumRequest.singletonRequest(new TopicPartition("orders", 0));

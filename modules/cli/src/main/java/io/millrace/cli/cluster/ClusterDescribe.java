@@ -22,15 +22,18 @@ import picocli.CommandLine.Command;
 /// `millrace cluster describe`: shows the nodes, the partition health and the feature levels of the cluster.
 @Command(
         name = "describe",
-        description = "Show the nodes of the cluster and the health of its partitions.",
+        description = "Show the nodes of the cluster, the health of its partitions, and what it would survive.",
         footer = {
             "",
             "LEADS, HOLDS: partitions led and replicated. Offline: no leader. Under-replicated: a replica is not in sync.",
             "The controller is the leader of the metadata quorum. See also: cluster quorum, node list --help.",
+            "Survives: all partitions would take writes and keep their records. See docs/operate/zones.md.",
             "JSON: {\"id\",\"controller\",\"voters\":[],",
             "  \"nodes\":[{\"id\",\"host\",\"port\",\"rack\",\"state\",\"fenced\",\"leads\",\"holds\",\"problem\",",
             "    \"cordoned\",\"movesTo\",\"roles\":[]}],",
-            "  \"topics\",\"partitions\",\"offline\",\"underReplicated\",\"features\":{}}"
+            "  \"topics\",\"partitions\",\"offline\",\"underReplicated\",\"features\":{},",
+            "  \"faultTolerance\":{\"survivesAnyNode\",\"survivesAnyRack\",",
+            "    \"risks\":[{\"reason\",\"remedy\",\"nodes\":[],\"racks\":[],\"partitions\",\"topics\":[]}]} or null}"
         })
 final class ClusterDescribe extends AdminCommand {
 
@@ -54,6 +57,7 @@ final class ClusterDescribe extends AdminCommand {
         var topics = TopicMetadata.overview(kafka());
         var health = PartitionHealth.ofMetadata(ClusterState.partitionsOf(topics));
         var nodes = new NodeTable(registered, TopicMetadata.countReplicas(kafka()));
+        var tolerance = controller == null ? ToleranceOutput.UNKNOWN : ToleranceOutput.ask(kafka());
         if (json) {
             print(Json.object(
                     "id", id,
@@ -64,10 +68,12 @@ final class ClusterDescribe extends AdminCommand {
                     "partitions", ClusterState.countPartitions(topics),
                     "offline", health.offline(),
                     "underReplicated", health.underReplicated(),
-                    "features", features.levels()));
+                    "features", features.levels(),
+                    "faultTolerance", tolerance.toJson()));
         } else {
             printText(id, Objects.toString(controller, isQuorumKnown ? "none" : "unknown"), voters, topics, health);
             features.levels().forEach((name, level) -> out().println("feature     " + name + " " + level));
+            tolerance.toLines().forEach(out()::println);
             out().println("");
             print(nodes.toTable());
             out().flush();

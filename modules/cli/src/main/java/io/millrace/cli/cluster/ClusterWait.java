@@ -9,7 +9,9 @@ import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,9 +25,11 @@ import picocli.CommandLine.Option;
             "Waits until every node is up, every partition has a leader and all of its replicas in sync, and the metadata",
             "  quorum has all its voters, each with the newest metadata. Also waits for a node that does not accept",
             "  connections yet.",
+            "Then names the nodes and racks whose loss would still stop writes; that does not change the exit code.",
             "Gives up after --timeout, here 10 minutes by default: exit code 1, or 3 if no node could be reached.",
             "JSON: {\"ready\",\"nodes\",\"down\":[],\"lateVoters\":[],\"missingVoters\",",
-            "  \"partitions\",\"offline\",\"underReplicated\",\"unreplicated\"}"
+            "  \"partitions\",\"offline\",\"underReplicated\",\"unreplicated\",",
+            "  \"faultTolerance\": as in cluster describe if ready, else null}"
         })
 final class ClusterWait extends CliCommand {
 
@@ -48,7 +52,14 @@ final class ClusterWait extends CliCommand {
         String obstacles();
     }
 
-    private record Reached(RestartReadiness readiness) implements Look {
+    private record Reached(RestartReadiness readiness, ToleranceOutput tolerance) implements Look {
+
+        Map<String, @Nullable Object> toJson() {
+            var fields = readiness.toJson();
+            fields.put("faultTolerance", tolerance.toJson());
+            return fields;
+        }
+
 
         @Override
         public String obstacles() {
@@ -70,7 +81,7 @@ final class ClusterWait extends CliCommand {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (true) {
             var look = look();
-            if (look instanceof Reached(var readiness) && readiness.isReady()) return report(readiness);
+            if (look instanceof Reached reached && reached.readiness().isReady()) return report(reached);
             if (System.nanoTime() - deadlineNs >= 0) throw timedOut(look, timeout);
             if (!look.obstacles().equals(lastProgress)) note("waiting: " + look.obstacles());
             lastProgress = look.obstacles();
@@ -81,7 +92,9 @@ final class ClusterWait extends CliCommand {
     /// Opens a new client each time: the node that it was connected to may be the one that is restarted.
     private Look look() throws CommandException {
         try (var admin = connectionOptions.adminForPolling(context())) {
-            return new Reached(RestartReadiness.check(ClusterAdmin.kafka(admin)));
+            var kafka = ClusterAdmin.kafka(admin);
+            var readiness = RestartReadiness.check(kafka);
+            return new Reached(readiness, readiness.isReady() ? ToleranceOutput.ask(kafka) : ToleranceOutput.UNKNOWN);
         } catch (Exception e) {
             var failure = explain(e);
             if (failure.exitCode() == ExitCode.UNREACHABLE) return new Unreachable(failure);
@@ -89,15 +102,17 @@ final class ClusterWait extends CliCommand {
         }
     }
 
-    private int report(RestartReadiness readiness) {
+    private int report(Reached reached) {
         if (json) {
-            print(readiness.toJson());
+            print(reached.toJson());
             return ExitCode.OK;
         }
-        out().println("ready: %s up, %s fully replicated"
+        var readiness = reached.readiness();
+        out().println("ready: %s up, %s fully replicated%s"
                 .formatted(
                         CountFormat.format(readiness.nodes(), "node"),
-                        CountFormat.format(readiness.partitions().total(), "partition")));
+                        CountFormat.format(readiness.partitions().total(), "partition"),
+                        readiness.nodes() > 1 ? reached.tolerance().toCaveat() : ""));
         long unreplicated = readiness.partitions().unreplicated();
         if (readiness.nodes() > 1 && unreplicated > 0) {
             noteWithCommand(
@@ -110,8 +125,8 @@ final class ClusterWait extends CliCommand {
     private CommandException timedOut(Look last, Duration timeout) {
         return switch (last) {
             case Unreachable(var failure) -> failure;
-            case Reached(var readiness) -> {
-                if (json) print(readiness.toJson());
+            case Reached reached -> {
+                if (json) print(reached.toJson());
                 yield CommandException.failed(
                         "do not stop another node yet: after %s, %s"
                                 .formatted(DurationFormat.formatSeconds(timeout), last.obstacles()),

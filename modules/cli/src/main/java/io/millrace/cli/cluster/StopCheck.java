@@ -6,6 +6,7 @@ import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.config.Setting;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.tolerance.Loss;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 ///
 /// Unlike [RestartReadiness], it does not ask for a healthy cluster. It ignores what waiting cannot protect: offline
 /// partitions, partitions that need all their replicas, and the only voter of a small cluster.
+///
+/// It applies the rules of [Loss] itself, because the node's report covers only single losses, and older nodes have
+/// no report.
 ///
 /// @param node    the node that is to stop
 /// @param leaving other nodes that may stop at any moment
@@ -46,8 +50,7 @@ record StopCheck(int node, Set<Integer> leaving) {
     /// @param unavailable nodes that are down, or lack the newest metadata
     boolean isNeededAsVoter(List<Integer> voters, int missing, Set<Integer> unavailable) {
         if (!voters.contains(node) || voters.size() + missing == 1) return false;
-        var available = voters.stream().filter(id -> !unavailable.contains(id)).toList();
-        return countStaying(available) <= voters.size() / 2;
+        return !loss().and(unavailable).keepsMajority(voters);
     }
 
     private Optional<String> findPartitionAtRisk(RequestSender kafka) throws IOException, InterruptedException {
@@ -71,10 +74,10 @@ record StopCheck(int node, Set<Integer> leaving) {
         return partition.leaderId() >= 0
                 && partition.isrNodes().contains(node)
                 && partition.replicaNodes().size() > minInSync
-                && countStaying(partition.isrNodes()) < minInSync;
+                && !loss().keepsWritable(partition.isrNodes(), minInSync);
     }
 
-    private long countStaying(List<Integer> nodes) {
-        return nodes.stream().filter(id -> id != node && !leaving.contains(id)).count();
+    private Loss loss() {
+        return Loss.of(node).and(leaving);
     }
 }

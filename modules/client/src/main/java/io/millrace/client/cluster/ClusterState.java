@@ -7,9 +7,13 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.tolerance.ToleranceCodec;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.tolerance.ToleranceReport;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
 public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> topics, Optional<Quorum> quorum) {
 
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TOLERANCE_TIMEOUT = Duration.ofSeconds(5);
 
     /// The metadata quorum.
     ///
@@ -76,15 +81,29 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
         return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
     }
 
-    /// What the controller says of the quorum.
-    public static PartitionData describeQuorum(RequestSender kafka, Duration timeout)
-            throws IOException, InterruptedException {
+    /// What the cluster would survive. Empty if that is unknown: there is no controller, the user may not describe
+    /// the cluster, or the node does not say it in a form that this release reads.
+    public static Optional<ToleranceReport> describeTolerance(RequestSender kafka) throws InterruptedException {
+        try {
+            var response = kafka.sendOnce(Call.of(PrivateTag.FAULT_TOLERANCE.add(quorumRequest())), TOLERANCE_TIMEOUT);
+            return PrivateTag.FAULT_TOLERANCE.find(response).map(ToleranceCodec::decode);
+        } catch (IOException | UnsupportedVersionException | UnreadableRecordException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static DescribeQuorumRequestData quorumRequest() {
         var partition = new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0);
         var metadata = new DescribeQuorumRequestData.TopicData()
                 .setTopicName(TopicNameRules.CLUSTER_METADATA)
                 .setPartitions(List.of(partition));
-        var request = new DescribeQuorumRequestData().setTopics(List.of(metadata));
-        var response = kafka.sendOnce(Call.of(request), timeout);
+        return new DescribeQuorumRequestData().setTopics(List.of(metadata));
+    }
+
+    /// What the controller says of the quorum.
+    public static PartitionData describeQuorum(RequestSender kafka, Duration timeout)
+            throws IOException, InterruptedException {
+        var response = kafka.sendOnce(Call.of(quorumRequest()), timeout);
         ClientException.check(response.errorCode(), null, "the metadata quorum");
         var quorum = response.topics().getFirst().partitions().getFirst();
         ClientException.check(quorum.errorCode(), null, "the metadata quorum");

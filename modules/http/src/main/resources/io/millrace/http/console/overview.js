@@ -1,6 +1,6 @@
 // The cluster at a glance, with charts of the last hours.
 
-import {h, every, replace, tile, anchor, summaryLine} from './dom.js';
+import {h, every, replace, tile, anchor, badge, summaryLine} from './dom.js';
 import {get} from './api.js';
 import {bytes, count, duration, plural, rate} from './format.js';
 import {Chart} from './chart.js';
@@ -22,12 +22,21 @@ const CHARTS = [
   ['Connections', 'connections', count],
 ];
 
+const verdict = survives => survives === true ? badge('yes', 'good') : survives === false ? badge('no', 'warn') : badge('unknown');
+
+/// `report` is null if the cluster does not say what it would survive.
+const faultTolerance = report => [
+  summaryLine('Survives the loss of any node: ', verdict(report?.survives_any_node), ' · of any rack: ', verdict(report?.survives_any_rack)),
+  report?.risks.length > 0 && h('ul', null, report.risks.map(risk => h('li', null, risk.detail, summaryLine(risk.next)))),
+];
+
 export async function show(container, {query, signal, fail}) {
   const hours = query.get('hours') in HOURS ? Number(query.get('hours')) : 1;
   const tiles = h('dl', {class: 'tiles'});
+  const tolerance = h('div', {class: 'tolerance'});
   const charts = CHARTS.map(([title, name, format]) => ({name, chart: new Chart(title, format)}));
   const area = h('div', {class: 'charts'}, charts.map(({chart}) => chart.element));
-  container.append(h('h1', null, 'Overview'), tiles,
+  container.append(h('h1', null, 'Overview'), tiles, tolerance,
     h('div', {class: 'tabs'}, Object.entries(HOURS).map(([value, text]) =>
       h('a', {href: value === '1' ? '#/' : `#/?hours=${value}`, 'aria-current': Number(value) === hours && 'page'}, text))),
     area);
@@ -60,6 +69,7 @@ export async function show(container, {query, signal, fail}) {
       tile('Partitions', count(countPartitions(topics))),
       tile('Fully replicated', cluster.partitions ? `${Math.floor(complete / cluster.partitions * 100)} %` : '–'),
       tile('Controller', anchor('#/nodes', Number.isInteger(cluster.controller) ? `node ${cluster.controller}` : '–')));
+    replace(tolerance, faultTolerance(cluster.fault_tolerance));
   }, fail);
   await history;
 }

@@ -2,9 +2,9 @@
 ///
 /// Read [io.millrace.metadata.tolerance.FaultTolerance] first.
 ///
-/// - **Responsible for** finding the nodes and racks whose loss would stop writes or lose records, and the remedies.
+/// - **Responsible for** finding the nodes and racks whose loss would stop writes or lose records.
 /// - **Not responsible for** moving votes or replicas.
-/// - **Used by** `request` for the status and the metrics, and `client` for the check before a stop.
+/// - **Used by** `request` and `broker` for the status and the metrics, and `client`, which decodes the report.
 /// - **Thread** everything is immutable or a pure function.
 @NullMarked
 package io.millrace.metadata.tolerance;

@@ -9,6 +9,7 @@ import io.millrace.quorum.Quorum;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.wire.BuildInfo;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Metrics about the health of the cluster, exported by every node. Under-replicated partitions are counted by
@@ -56,10 +57,12 @@ public final class ClusterMetrics {
                 "millrace_nodes_demoted",
                 "Demoted nodes: the other nodes find them slow or unreachable",
                 () -> quorum.image().nodes().stream().filter(Node::isDemoted).count());
+        BooleanSupplier isNear = () -> quorum.peers().hadQuorumContactWithin(QUORUM_CONTACT_TIMEOUT, Long.MAX_VALUE);
+        new ToleranceMetrics(quorum::image, isNear).register(metrics);
         metrics.gauge(
                 "millrace_quorum_is_near",
                 "1 if the controller was in contact with a majority of the voters within the last 5 seconds, else 0",
-                () -> quorum.peers().hadQuorumContactWithin(QUORUM_CONTACT_TIMEOUT, Long.MAX_VALUE) ? 1 : 0);
+                () -> isNear.getAsBoolean() ? 1 : 0);
         metrics.gauge(
                 "millrace_metadata_index",
                 "Index of the last metadata log entry that this node has applied",

@@ -5,12 +5,14 @@ import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.ClusterState.Quorum;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.client.cluster.ToleranceText;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.tolerance.ToleranceReport;
 import io.millrace.wire.LogDirStatusField;
 import io.millrace.wire.ReplicaCounts;
 import java.io.IOException;
@@ -88,6 +90,9 @@ public final class ClusterRoutes {
         var level = kafka.image().level();
         var problems = ClusterProblem.find(cluster, level);
         var health = PartitionHealth.ofMetadata(ClusterState.partitionsOf(cluster.topics()));
+        var tolerance = cluster.quorum().flatMap(Quorum::leader).isPresent()
+                ? ClusterState.describeTolerance(kafka)
+                : Optional.<ToleranceReport>empty();
         return RestResponse.json(200, out -> {
             out.startObject()
                     .field("cluster_id", kafka.image().clusterId())
@@ -114,7 +119,32 @@ public final class ClusterRoutes {
                         .field("detail", problem.detail())
                         .field("next", problem.next())
                         .endObject();
-            out.endArray().endObject();
+            out.endArray().name("fault_tolerance");
+            tolerance.ifPresentOrElse(report -> writeTolerance(report, out), out::nullValue);
+            out.endObject();
         });
+    }
+
+    private static void writeTolerance(ToleranceReport report, JsonOutput out) {
+        out.startObject().field("survives_any_node", report.survivesAnyNode());
+        report.survivesAnyRack()
+                .ifPresentOrElse(
+                        survives -> out.field("survives_any_rack", survives), () -> out.nullField("survives_any_rack"));
+        out.startArray("risks");
+        for (var risk : report.risks()) {
+            out.startObject()
+                    .field("reason", risk.reason().format())
+                    .field("remedy", risk.remedy().format())
+                    .field("nodes", risk.nodes())
+                    .startArray("racks");
+            risk.racks().forEach(out::value);
+            out.endArray().field("partitions", risk.partitions()).startArray("topics");
+            risk.topics().forEach(out::value);
+            out.endArray()
+                    .field("detail", ToleranceText.detail(risk))
+                    .field("next", ToleranceText.next(risk))
+                    .endObject();
+        }
+        out.endArray().endObject();
     }
 }
