@@ -6,7 +6,8 @@ import io.millrace.model.tolerance.ToleranceReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the last result of [FaultTolerance], so that polling an unchanged cluster reads no partitions. Thread-safe.
+/// Keeps the last result of [FaultTolerance], so that polling an unchanged cluster reads no partitions.
+/// Thread-safe.
 public final class ToleranceCache {
 
     private record Key(long imageIndex, List<Integer> voters, List<Integer> silentVoters) {}

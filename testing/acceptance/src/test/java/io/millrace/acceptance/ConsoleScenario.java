@@ -322,7 +322,7 @@ class ConsoleScenario {
             new PlanDialogSteps(browser, broker).theOverviewCountsTheListedTopics();
             open(broker, "");
             browser.awaitText(".tiles", "1 of 1 node");
-            browser.awaitText(".tolerance", "loss of node 1 would stop all writes");
+            browser.awaitText(".risks", "loss of node 1 would stop all writes");
             browser.awaitText("#banner", "is drained");
             assertEquals(
                     "Node %d is drained".formatted(node),

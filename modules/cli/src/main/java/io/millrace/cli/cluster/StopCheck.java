@@ -21,8 +21,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 /// Unlike [RestartReadiness], it does not ask for a healthy cluster. It ignores what waiting cannot protect: offline
 /// partitions, partitions that need all their replicas, and the only voter of a small cluster.
 ///
-/// It applies the rules of [Loss] itself, because the node's report covers only single losses, and older nodes have
-/// no report.
+/// It applies the rules of [Loss] itself, because the node's report covers only single losses, and older nodes
+/// have no report.
 ///
 /// @param node    the node that is to stop
 /// @param leaving other nodes that may stop at any moment

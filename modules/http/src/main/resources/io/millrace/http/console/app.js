@@ -1,6 +1,6 @@
 // The frame of the console: pages by address, the login, and the banner with what is wrong.
 
-import {h, replace, every, button, anchor} from './dom.js';
+import {h, div, replace, every, button, anchor} from './dom.js';
 import {get, login, logout, userName, whenLoginIsRequired} from './api.js';
 import {openDialog, field, input} from './dialog.js';
 import {problemText} from './problem.js';
@@ -65,7 +65,7 @@ async function show() {
     main.replaceChildren(h('h1', null, 'There is no such page'), h('p', null, anchor('#/', 'To the overview')));
     return;
   }
-  const container = h('div', {class: 'page'});
+  const container = div('page');
   const fail = errorsOf(container);
   try {
     const module = await load();

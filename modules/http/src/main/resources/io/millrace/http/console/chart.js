@@ -1,6 +1,6 @@
 // Line charts as SVG, with the value under the pointer.
 
-import {h, svg, replace} from './dom.js';
+import {h, div, svg, replace} from './dom.js';
 import {clock} from './format.js';
 
 const WIDTH = 400;
@@ -16,10 +16,10 @@ export class Chart {
     this.cursor = svg('line', {class: 'cursor', y1: 0, y2: HEIGHT, 'vector-effect': 'non-scaling-stroke'});
     this.title = title;
     this.top = h('span', {class: 'top'});
-    this.times = h('div', {class: 'times'});
-    this.legend = h('div', {class: 'legend'});
+    this.times = div('times');
+    this.legend = div('legend');
     this.element = h('figure', {class: 'chart'},
-      h('figcaption', null, title, this.value), h('div', {class: 'plot'}, this.top, this.plot), this.times, this.legend);
+      h('figcaption', null, title, this.value), div('plot', this.top, this.plot), this.times, this.legend);
     this.plot.addEventListener('pointermove', event => this.point(event));
     this.plot.addEventListener('pointerleave', () => this.point(null));
   }

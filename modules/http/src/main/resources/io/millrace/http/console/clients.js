@@ -1,6 +1,6 @@
 // Who is connected, and what each client does.
 
-import {h, every, replace, anchor} from './dom.js';
+import {h, div, every, replace, anchor} from './dom.js';
 import {get} from './api.js';
 import {Table, searchField} from './table.js';
 import {bytes, count, duration, plural, rate} from './format.js';
@@ -12,7 +12,7 @@ const RECENT_MS = 60_000;
 export async function show(container, {signal, fail}) {
   const search = searchField('Filter by client, user or topic');
   const gone = h('input', {type: 'checkbox'});
-  const missing = h('div', {class: 'summary'});
+  const missing = div('summary');
   let clients = [];
   const bytesColumn = (name, field) =>
     ({name, number: true, sort: client => client[field], cell: client => client[field] ? `${bytes(client[field])}/s` : '–'});
@@ -40,7 +40,7 @@ export async function show(container, {signal, fail}) {
   search.addEventListener('input', update);
   gone.addEventListener('change', update);
   container.append(h('h1', null, 'Clients'),
-    h('div', {class: 'filters'}, search, h('label', null, gone, ' Recently disconnected')), table.element, missing);
+    div('filters', search, h('label', null, gone, ' Recently disconnected')), table.element, missing);
   await every(5, signal, async () => {
     const list = await get('clients', {all: true}, signal);
     clients = list.clients;

@@ -1,6 +1,6 @@
 // The dead letters of a queue: reading them, sending them back, and deleting them.
 
-import {h, replace, button, badge} from './dom.js';
+import {h, div, replace, button, badge} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {count, plural, time} from './format.js';
@@ -34,7 +34,7 @@ export function deadLettersTab(content, {name, signal, refresh}) {
   });
   const read = letter => openDialog({
     title: `Dead letter ${place(letter)}`, action: 'Close', submit: () => {},
-    content: h('div', {class: 'details'}, all(letter.source?.topic ?? topic, letter.message)),
+    content: div('details', all(letter.source?.topic ?? topic, letter.message)),
   });
   content.append(toolbar, table.element, status);
   return async queue => {

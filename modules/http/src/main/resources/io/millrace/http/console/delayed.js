@@ -1,6 +1,6 @@
 // The delayed messages of a queue that wait, and their purge.
 
-import {h, replace} from './dom.js';
+import {h, div, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {plural, time} from './format.js';
@@ -12,7 +12,7 @@ const MAX_SHOWN = 100;
 
 /// A tab of queue.js.
 export function delayedTab(content, {signal, refresh}) {
-  const toolbar = h('div', {class: 'toolbar'});
+  const toolbar = div('toolbar');
   const status = h('div', {class: 'status', role: 'status'});
   const table = new Table({
     label: 'Delayed messages',

@@ -10,6 +10,7 @@ export function h(tag, attributes, ...children) {
   return element;
 }
 
+export const div = (kind, ...children) => h('div', {class: kind}, children);
 export const paragraph = (...children) => h('p', null, children);
 export const button = (text, click, kind) => h('button', {class: kind, click}, text);
 export const anchor = (href, text) => h('a', {href}, text);
@@ -23,7 +24,7 @@ export const term = (name, value) => [h('dt', null, name), h('dd', null, value)]
 export const tile = (name, value) => h('div', null, term(name, value));
 
 /// The heading of a page, with what is beside it.
-export const heading = (text, ...beside) => h('div', {class: 'title'}, h('h1', null, text), beside);
+export const heading = (text, ...beside) => div('title', h('h1', null, text), beside);
 
 const SVG = 'http://www.w3.org/2000/svg';
 

@@ -1,6 +1,6 @@
 // One consumer group: what it has read, its members, a reset of its offsets, and its deletion.
 
-import {h, every, replace, paragraph, button, heading, anchor, summaryLine} from './dom.js';
+import {h, div, every, replace, paragraph, button, heading, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {why} from './why.js';
 import {Table} from './table.js';
@@ -63,7 +63,7 @@ export async function show(container, {parts, signal, fail}) {
   container.append(
     h('p', {class: 'path'}, anchor('#/groups', 'Consumer groups')),
     heading(name, summary), stalls,
-    h('div', {class: 'toolbar'}, diagnosis.button,
+    div('toolbar', diagnosis.button,
       button('Reset offsets', () => reset(name, offsets, members, refresh)), deleteOffsets,
       button('Delete the group', () => remove(name, isQueue), 'dangerous')),
     diagnosis.answer, partitions.element, h('h2', null, 'Members'), people.element);

@@ -1,6 +1,6 @@
 // The consumer groups with their lag.
 
-import {h, every, heading, anchor, badge} from './dom.js';
+import {h, div, every, heading, anchor, badge} from './dom.js';
 import {get, path} from './api.js';
 import {Table, searchField, matches} from './table.js';
 import {count, duration} from './format.js';
@@ -50,7 +50,7 @@ export async function show(container, {signal, fail}) {
   };
   for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
   container.append(heading('Consumer groups'),
-    h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal groups')), table.element);
+    div('filters', search, h('label', null, internal, ' Internal groups')), table.element);
   await every(5, signal, async () => {
     groups = (await get('consumer-groups', {}, signal)).groups;
     update();

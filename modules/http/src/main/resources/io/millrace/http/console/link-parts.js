@@ -1,6 +1,6 @@
 // What the pages about links have in common.
 
-import {h, summaryLine, badge} from './dom.js';
+import {h, div, summaryLine, badge} from './dom.js';
 import {command} from './command.js';
 import {count, duration, plural, words} from './format.js';
 
@@ -12,7 +12,7 @@ export const patterns = text => text.split(/[\s,]+/).filter(Boolean);
 /// What a check of a link has found.
 export const differenceList = ({differences}) => differences && [
   summaryLine(`${plural(differences.length, 'difference')} after the cutover`),
-  differences.map(({reason, remedy}) => h('div', {class: 'problem'}, h('strong', null, reason), h('p', null, command(remedy)))),
+  differences.map(({reason, remedy}) => div('problem', h('strong', null, reason), h('p', null, command(remedy)))),
 ];
 
 /// Whether a link or a mirror has cut over. It has no lag then.

@@ -1,6 +1,6 @@
 // One link: its mirrors, what holds them up, and the cutover.
 
-import {h, every, replace, paragraph, button, tile, anchor, summaryLine} from './dom.js';
+import {h, div, every, replace, paragraph, button, tile, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {command} from './command.js';
@@ -15,7 +15,7 @@ const MAX_NAMES = 5;
 
 export async function show(container, {parts: [, name], signal, fail}) {
   const summary = h('div');
-  const toolbar = h('div', {class: 'toolbar'});
+  const toolbar = div('toolbar');
   const result = h('div', {role: 'status'});
   const table = new Table({
     label: 'Mirrors',
@@ -70,7 +70,7 @@ function troubles(link) {
   }
   return [
     all.slice(0, MAX_LINES).map(({reason, where, remedy}) =>
-      h('div', {class: 'problem'}, h('strong', null, reason), where && paragraph(where), remedy && paragraph(command(remedy)))),
+      div('problem', h('strong', null, reason), where && paragraph(where), remedy && paragraph(command(remedy)))),
     rest(all, MAX_LINES),
   ];
 }
@@ -79,7 +79,7 @@ function losses(link) {
   const partitions = partitionsOf(link.mirrors.filter(mirror => mirror.state === 'failed_over'));
   if (!partitions.length) return null;
   const contact = partitions.reduce((first, each) => Math.min(first, each.last_contact_ms ?? -1), Infinity);
-  return h('div', {class: 'problem'},
+  return div('problem',
     h('strong', null, `What was written to the source after ${contact < 0 ? 'the last copied message' : time(contact)} may be missing`),
     lines(partitions.filter(each => each.copied_end_offset !== null && each.source_end_offset > each.copied_end_offset)
       .map(each => `${each.name} lacks the source's offsets ${each.copied_end_offset} to ${each.source_end_offset - 1}`)),

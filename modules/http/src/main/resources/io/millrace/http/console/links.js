@@ -1,6 +1,6 @@
 // The links of this cluster.
 
-import {h, every, button, heading, anchor, badge} from './dom.js';
+import {h, div, every, button, heading, anchor, badge} from './dom.js';
 import {get, path} from './api.js';
 import {Table} from './table.js';
 import {count, plural} from './format.js';
@@ -21,7 +21,7 @@ export async function show(container, {signal, fail}) {
   });
   container.append(
     heading('Links'),
-    h('div', {class: 'toolbar'}, button('Create a link', create, 'primary'), button('Reverse a link', reverse), button('Unfence topics', unfence)),
+    div('toolbar', button('Create a link', create, 'primary'), button('Reverse a link', reverse), button('Unfence topics', unfence)),
     table.element);
   await every(5, signal, async () => table.update((await get('links', {}, signal)).links), fail);
 }

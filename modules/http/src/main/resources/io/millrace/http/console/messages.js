@@ -1,6 +1,6 @@
 // The messages of a topic: search, live view, download, and writing one.
 
-import {h, replace, term} from './dom.js';
+import {h, div, replace, term} from './dom.js';
 import {get, path, Problem} from './api.js';
 import {count, csv, plural, prettyJson, time} from './format.js';
 import {download} from './dialog.js';
@@ -32,7 +32,7 @@ export async function showMessages(content, topic, {query, signal}) {
   const form = h('form', {class: 'search', role: 'search'},
     input('text', {type: 'search', placeholder: 'Key, value or header', 'aria-label': 'Text'}),
     h('button', {type: 'submit', class: 'primary'}, 'Search'),
-    h('div', {class: 'fields'},
+    div('fields',
       h('label', null, 'Field of the value', input('field', {placeholder: 'path.to.field=value'})),
       h('label', null, 'Partition', input('partition', {type: 'number', min: 0, placeholder: 'all'})),
       h('label', null, 'Jump to offset', input('from_offset', {type: 'number', min: 0})),
@@ -40,7 +40,7 @@ export async function showMessages(content, topic, {query, signal}) {
       h('label', null, 'Values as', select('value_as', DECODINGS))),
     h('details', {open: FURTHER_FIELDS.some(name => query.get(name))},
       h('summary', null, 'More filters'),
-      h('div', {class: 'fields'},
+      div('fields',
         h('label', null, 'Key', input('key')),
         h('label', null, 'Header', input('header', {placeholder: 'name or name=value'})),
         h('label', null, 'From', input('since', {type: 'datetime-local', step: 1})),
@@ -55,11 +55,11 @@ export async function showMessages(content, topic, {query, signal}) {
   const stop = h('button', {hidden: true, click: () => running.abort()}, 'Stop');
   const shown = [];
   content.append(form,
-    h('div', {class: 'toolbar'}, live,
+    div('toolbar', live,
       h('button', {click: () => produce(topic, null, () => live.getAttribute('aria-pressed') === 'true' || restart())}, 'Write a message'),
       h('button', {class: 'wide', click: () => download(`${topic}.csv`, 'text/csv;charset=utf-8', toCsv(shown))}, 'Save as CSV'),
       h('button', {class: 'wide', click: () => download(`${topic}.jsonl`, 'application/x-ndjson', toLines(shown))}, 'Save as JSON')),
-    status, headings(), list, h('div', {class: 'toolbar'}, more, stop));
+    status, headings(), list, div('toolbar', more, stop));
 
   form.addEventListener('submit', event => {
     event.preventDefault();
@@ -211,7 +211,7 @@ function milliseconds(local) {
 }
 
 function headings() {
-  return h('div', {class: 'message-headings'}, ['Time', 'Partition:offset', 'Key', 'Value'].map(name => h('span', null, name)));
+  return div('message-headings', ['Time', 'Partition:offset', 'Key', 'Value'].map(name => h('span', null, name)));
 }
 
 /// A message in one line; a click shows all of it.
@@ -274,7 +274,7 @@ export function all(topic, message) {
       value.replaceChildren(text);
       event.target.remove();
     }}, `Show all ${count(text.length)} characters`),
-    h('div', {class: 'toolbar'},
+    div('toolbar',
       text !== null && copyButton(contents, isBinary ? 'Copy as base64' : 'Copy the value'),
       h('button', {class: 'small', click: () => produce(topic, message)}, 'Write again')),
   ].filter(Boolean);

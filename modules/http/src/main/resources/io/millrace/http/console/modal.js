@@ -1,6 +1,6 @@
 // A form in a modal window. Pages open it with dialog.js.
 
-import {h, replace, button} from './dom.js';
+import {h, div, replace, button} from './dom.js';
 
 export const valuesOf = form => Object.fromEntries(new FormData(form));
 
@@ -11,7 +11,7 @@ export function openModal({title, content, action, submit, dangerous = false, cl
   const confirm = h('button', {type: 'submit', class: dangerous ? 'dangerous' : 'primary'}, action);
   const form = h('form', {method: 'dialog'},
     h('h2', {id: 'dialog-title'}, title), content, error,
-    h('div', {class: 'actions'},
+    div('actions',
       closable && button('Cancel', () => dialog.close()), confirm));
   const dialog = h('dialog', {'aria-labelledby': 'dialog-title'}, form);
   form.addEventListener('submit', async event => {

@@ -1,10 +1,10 @@
 // Short notes about what was done.
 
-import {h} from './dom.js';
+import {div} from './dom.js';
 
 /// Tells for some seconds that something was done.
 export function note(text) {
-  const element = h('div', {class: 'note'}, text);
+  const element = div('note', text);
   document.getElementById('notes').append(element);
   setTimeout(() => element.remove(), 6000);
 }

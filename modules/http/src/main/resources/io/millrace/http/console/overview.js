@@ -1,6 +1,6 @@
 // The cluster at a glance, with charts of the last hours.
 
-import {h, every, replace, tile, anchor, badge, summaryLine} from './dom.js';
+import {h, div, every, replace, tile, anchor, summaryLine} from './dom.js';
 import {get} from './api.js';
 import {bytes, count, duration, plural, rate} from './format.js';
 import {Chart} from './chart.js';
@@ -22,22 +22,16 @@ const CHARTS = [
   ['Connections', 'connections', count],
 ];
 
-const verdict = survives => survives === true ? badge('yes', 'good') : survives === false ? badge('no', 'warn') : badge('unknown');
-
-/// `report` is null if the cluster does not say what it would survive.
-const faultTolerance = report => [
-  summaryLine('Survives the loss of any node: ', verdict(report?.survives_any_node), ' · of any rack: ', verdict(report?.survives_any_rack)),
-  report?.risks.length > 0 && h('ul', null, report.risks.map(risk => h('li', null, risk.detail, summaryLine(risk.next)))),
-];
+const verdict = survives => ({true: 'yes', false: 'no'})[survives] ?? 'unknown';
 
 export async function show(container, {query, signal, fail}) {
   const hours = query.get('hours') in HOURS ? Number(query.get('hours')) : 1;
   const tiles = h('dl', {class: 'tiles'});
-  const tolerance = h('div', {class: 'tolerance'});
+  const risks = div('risks');
   const charts = CHARTS.map(([title, name, format]) => ({name, chart: new Chart(title, format)}));
-  const area = h('div', {class: 'charts'}, charts.map(({chart}) => chart.element));
-  container.append(h('h1', null, 'Overview'), tiles, tolerance,
-    h('div', {class: 'tabs'}, Object.entries(HOURS).map(([value, text]) =>
+  const area = div('charts', charts.map(({chart}) => chart.element));
+  container.append(h('h1', null, 'Overview'), tiles, risks,
+    div('tabs', Object.entries(HOURS).map(([value, text]) =>
       h('a', {href: value === '1' ? '#/' : `#/?hours=${value}`, 'aria-current': Number(value) === hours && 'page'}, text))),
     area);
   const history = every(10, signal, async () => {
@@ -63,13 +57,16 @@ export async function show(container, {query, signal, fail}) {
     const topics = all.filter(topic => !isInternal(topic));
     // a partition that has lost its leader counts as under-replicated, too
     const complete = cluster.partitions - Math.max(cluster.under_replicated_partitions, cluster.offline_partitions);
+    const tolerance = cluster.fault_tolerance;
     replace(tiles,
       tile('Running', anchor('#/nodes', `${cluster.running_nodes} of ${plural(cluster.nodes, 'node')}`)),
       tile('Topics', anchor('#/topics', count(topics.length))),
       tile('Partitions', count(countPartitions(topics))),
       tile('Fully replicated', cluster.partitions ? `${Math.floor(complete / cluster.partitions * 100)} %` : '–'),
-      tile('Controller', anchor('#/nodes', Number.isInteger(cluster.controller) ? `node ${cluster.controller}` : '–')));
-    replace(tolerance, faultTolerance(cluster.fault_tolerance));
+      tile('Controller', anchor('#/nodes', Number.isInteger(cluster.controller) ? `node ${cluster.controller}` : '–')),
+      tile('Survives node loss', verdict(tolerance?.survives_any_node)),
+      tile('Survives rack loss', verdict(tolerance?.survives_any_rack)));
+    replace(risks, tolerance?.risks.map(risk => summaryLine(`Risk: ${risk.detail}. Remedy: ${risk.next}`)));
   }, fail);
   await history;
 }

@@ -1,6 +1,6 @@
 // The dialog that writes a message.
 
-import {h, button} from './dom.js';
+import {h, div, button} from './dom.js';
 import {get, path, send} from './api.js';
 import {field, openDialog, select, input, numberInput, checkbox} from './dialog.js';
 import {note} from './note.js';
@@ -26,11 +26,11 @@ export async function produce(topic, message, onWritten = () => {}) {
     content: isBinary ? h('p', null, 'This message is binary, so it is written as it is.') : [
       field('Key', input('key', {value: message?.key ?? ''}), 'Messages with the same key are in the same partition. Empty for none.'),
       field('Value', value),
-      h('div', {class: 'toolbar'},
+      div('toolbar',
         button('Indent JSON', () => { value.value = prettyJson(value.value); }, 'small'),
         checkbox('none', 'No value: deletes the key in a compacted topic', message?.value === null)),
       schemas,
-      h('div', {class: 'pair'},
+      div('pair',
         field('Headers', h('textarea', {name: 'headers', rows: 2, spellcheck: 'false', placeholder: 'name: value'}, headers), 'One in a line'),
         field('Partition', numberInput('partition', {min: 0, placeholder: message ? 'as before, or by a new key' : 'by the key'}))),
     ],
@@ -65,7 +65,7 @@ async function schemaFields(topic, isNew) {
     const chosen = subjects.includes(own) ? own : subjects.find(subject => subject.replace(/^:\.[^:]*:/, '') === own);
     return select(name, [['', 'none'], ...subjects], isNew && chosen);
   };
-  return subjects.length > 0 && h('div', {class: 'pair'},
+  return subjects.length > 0 && div('pair',
     field('Schema of the key', choice('key_schema', `${topic}-key`)),
     field('Schema of the value', choice('schema', `${topic}-value`)),
     h('small', null, 'With a schema, type JSON. It is encoded with the latest version.'));

@@ -1,6 +1,6 @@
 // One queue: its messages by state, what holds it up, its settings, workers and partitions.
 
-import {h, every, replace, paragraph, button, term, tile, heading, anchor, summaryLine} from './dom.js';
+import {h, div, every, replace, paragraph, button, term, tile, heading, anchor, summaryLine} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {duration, plural, exactly, parseUnits} from './format.js';
@@ -21,11 +21,11 @@ export async function show(container, {parts, signal, fail}) {
   const summary = summaryLine();
   const stalls = h('div');
   const tiles = h('dl', {class: 'tiles'});
-  const content = h('div', {class: 'content'});
+  const content = div('content');
   container.append(
     h('p', {class: 'path'}, anchor('#/queues', 'Queues')),
     heading(name, summary), stalls, tiles,
-    h('div', {class: 'tabs'}, Object.entries(TABS).map(([id, [title]]) => h('a', {href: queueLink(name, id), 'aria-current': id === tab && 'page'}, title))),
+    div('tabs', Object.entries(TABS).map(([id, [title]]) => h('a', {href: queueLink(name, id), 'aria-current': id === tab && 'page'}, title))),
     content);
   const refresh = async () => {
     const queue = await get(path`queues/${name}`, {}, signal);
@@ -65,7 +65,7 @@ function overviewTab(content, {name, refresh}) {
     ],
   });
   content.append(
-    h('div', {class: 'toolbar'},
+    div('toolbar',
       button('Change the settings', () => latest && change(latest, refresh)),
       button('Purge the queue', () => purge(name, refresh), 'dangerous'),
       button('Delete the queue', () => remove(name), 'dangerous')),
@@ -116,7 +116,7 @@ function change({name, settings}, next) {
   openPlan({
     title: `Settings of ${name}`,
     action: 'Change',
-    content: h('div', {class: 'pair triple'},
+    content: div('pair triple',
       field('Retries', numberInput('retries', {value: settings.retries})),
       field('Order', choice('order', ['none', 'key'])),
       field('Priority', choice('priority', [['false', 'off'], ['true', 'on']])),

@@ -1,6 +1,6 @@
 // The queues, with their messages by state.
 
-import {h, every, replace, button, heading, anchor, badge} from './dom.js';
+import {h, div, every, replace, button, heading, anchor, badge} from './dom.js';
 import {get, send} from './api.js';
 import {PAGE_ROWS, Table, searchField, matches} from './table.js';
 import {count, duration} from './format.js';
@@ -32,7 +32,7 @@ export async function show(container, {signal, fail}) {
   search.addEventListener('input', update);
   container.append(
     heading('Queues', button('Create a queue', createQueue, 'primary')),
-    missing, h('div', {class: 'filters'}, search), table.element);
+    missing, div('filters', search), table.element);
   const load = async selection => {
     const listing = await get('queues', selection, signal);
     queues = listing.queues;
@@ -64,7 +64,7 @@ export const lossBadge = messages => messages > 0 && badge(`${count(messages)} d
 
 /// What holds a share group up, and what to do.
 export function stallList(stalls) {
-  return stalls.map(stall => h('div', {class: 'problem stall'},
+  return stalls.map(stall => div('problem stall',
     h('strong', null, `Held up in ${stall.topic}, ${stall.partitions.length === 1 ? 'partition' : 'partitions'} ${stall.partitions.join(', ')}: ${stall.cause}`),
     h('p', null, stall.advice)));
 }

@@ -1,6 +1,6 @@
 // The quotas of users, clients, addresses and topics.
 
-import {h, every, replace, button, heading} from './dom.js';
+import {h, div, every, replace, button, heading} from './dom.js';
 import {get, send} from './api.js';
 import {Table} from './table.js';
 import {bytes, exactly, parseUnits} from './format.js';
@@ -64,7 +64,7 @@ function change(quota, next) {
 /// The choice of a quota, and a field for each entity that it can apply to.
 function targetFields() {
   const name = select('name', Object.keys(QUOTAS));
-  const fields = h('div', {class: 'pair'});
+  const fields = div('pair');
   const update = () => replace(fields, ({disk_bytes: ['topic_prefix'], connection_creation_rate: ['ip']}[name.value] ?? ['user', 'client_id'])
     .map(type => field(`For ${ENTITIES[type]}`, input(type), type !== 'topic_prefix' && '* for each without its own quota')));
   name.addEventListener('input', update);

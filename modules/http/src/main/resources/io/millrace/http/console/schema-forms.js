@@ -1,6 +1,6 @@
 // The dialogs that register and delete a schema, and change the compatibility of a subject.
 
-import {h, replace, paragraph} from './dom.js';
+import {h, div, replace, paragraph} from './dom.js';
 import {path, send} from './api.js';
 import {prettyJson} from './format.js';
 import {field, openDialog, select, input, deletion} from './dialog.js';
@@ -26,7 +26,7 @@ export function register(subject, schema, onRegistered) {
         try {
           const answer = await send('POST', path`/compatibility/subjects/${subject}/versions/latest`,
             {query: {verbose: true}, body: body(valuesOf(text.form))});
-          replace(result, answer.is_compatible ? 'It is compatible.' : h('div', {class: 'error'}, 'It is not compatible. ', (answer.messages || []).join(' ')));
+          replace(result, answer.is_compatible ? 'It is compatible.' : div('error', 'It is not compatible. ', (answer.messages || []).join(' ')));
         } catch (problem) {
           replace(result, errorBox(problem));
         }

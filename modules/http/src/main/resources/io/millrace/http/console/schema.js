@@ -1,6 +1,6 @@
 // One subject: its versions, the difference between them, and what uses them.
 
-import {h, every, replace, button, term, anchor, summaryLine} from './dom.js';
+import {h, div, every, replace, button, term, anchor, summaryLine} from './dom.js';
 import {get, getIfAllowed, path} from './api.js';
 import {prettyJson} from './format.js';
 import {copyButton} from './command.js';
@@ -15,8 +15,8 @@ const MAX_REFERRERS = 50;
 
 export async function show(container, {parts, query, signal, fail}) {
   const subject = parts[1];
-  const content = h('div', {class: 'content'});
-  const users = h('div', {class: 'users'});
+  const content = div('content');
+  const users = div('users');
   container.append(h('p', {class: 'path'}, anchor('#/schemas', 'Schemas')), h('h1', null, subject), content, users);
   const load = version => get(path`/subjects/${subject}/versions/${version}`, {}, signal);
   const refresh = async () => {
@@ -26,11 +26,11 @@ export async function show(container, {parts, query, signal, fail}) {
     const [schema, other, config] = await Promise.all([
       load(version), chosen('compare') && load(chosen('compare')), get(path`/config/${subject}`, {defaultToGlobal: true}, signal)]);
     replace(content,
-      h('div', {class: 'tabs'}, versions.toReversed().map(one =>
+      div('tabs', versions.toReversed().map(one =>
         h('a', {href: subjectLink(subject, {version: one}), 'aria-current': one === version && 'page'}, `Version ${one}`))),
       h('dl', null, entry('Type', [typeOf(schema)]), entry('Id', [schema.id]), entry('Compatibility', [config.compatibilityLevel]),
         entry('Refers to', referencesOf(schema).map(versionLink))),
-      h('div', {class: 'toolbar'}, versions.length > 1 && comparisons(subject, version, versions, other?.version),
+      div('toolbar', versions.length > 1 && comparisons(subject, version, versions, other?.version),
         button('New version', () => register(subject, schema, refresh)),
         button('Change the compatibility', () => setLevel(subject, config.compatibilityLevel, refresh)),
         button('Delete the schema', () => removeSchema(schema, users.cloneNode(true)), 'dangerous'),

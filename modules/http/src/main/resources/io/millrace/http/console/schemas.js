@@ -1,6 +1,6 @@
 // The subjects of the schema registry, with their type and what uses them.
 
-import {h, every, button, heading, anchor, badge} from './dom.js';
+import {div, every, button, heading, anchor, badge} from './dom.js';
 import {get} from './api.js';
 import {Table, searchField, matches} from './table.js';
 import {plural} from './format.js';
@@ -38,7 +38,7 @@ export async function show(container, {signal, fail}) {
   search.addEventListener('input', update);
   container.append(heading('Schemas',
     button('Register a schema', () => register('', null, subject => { location.hash = subjectLink(subject); }), 'primary')),
-  h('div', {class: 'filters'}, search), table.element);
+  div('filters', search), table.element);
   await every(30, signal, async () => {
     [schemas, topics] = await Promise.all([latestVersions(signal), topicNames(signal)]);
     referrers = new Map();

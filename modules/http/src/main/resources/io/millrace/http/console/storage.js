@@ -1,6 +1,6 @@
 // What is on the disks and in the object store, and the verification of the store.
 
-import {h, every, replace, tile, heading, anchor, summaryLine, badge} from './dom.js';
+import {h, div, every, replace, tile, heading, anchor, summaryLine, badge} from './dom.js';
 import {get, send} from './api.js';
 import {flush, restore} from './backups.js';
 import {Table} from './table.js';
@@ -45,7 +45,7 @@ export async function show(container, {signal, fail}) {
 function problems(status) {
   return [
     status.nodes.filter(node => node.problem).map(node =>
-      h('div', {class: 'problem'}, h('strong', null, `Node ${node.id} has a problem with the store`), h('p', null, node.problem))),
+      div('problem', h('strong', null, `Node ${node.id} has a problem with the store`), h('p', null, node.problem))),
     status.silent_nodes.map(node => h('p', {class: 'error'}, `Node ${node} does not respond, so the partitions that it leads are missing.`)),
   ];
 }

@@ -1,6 +1,6 @@
 // A table whose rows keep their elements when the data changes, so that focus, selection and scrolling stay.
 
-import {h, button} from './dom.js';
+import {h, div, button} from './dom.js';
 import {count} from './format.js';
 
 /// A browser takes seconds to lay out thousands of rows.
@@ -25,7 +25,7 @@ export class Table {
     this.previous = button('Previous', () => this.turnTo(this.page - 1), 'small');
     this.next = button('Next', () => this.turnTo(this.page + 1), 'small');
     this.range = h('span', {role: 'status'});
-    this.pager = h('div', {class: 'pager'}, this.previous, this.range, this.next);
+    this.pager = div('pager', this.previous, this.range, this.next);
     this.elements = new Map();
     this.headers = this.columns.map((column, i) => h('th', {scope: 'col', class: classes(column)},
       column.sort ? button(column.name, () => this.sort(i), 'sort') : column.name));

@@ -1,6 +1,6 @@
 // One topic: its messages, consumers, partitions and settings.
 
-import {h, every, paragraph, button, heading, anchor, badge} from './dom.js';
+import {h, div, every, paragraph, button, heading, anchor, badge} from './dom.js';
 import {get, send, path} from './api.js';
 import {why} from './why.js';
 import {Table, searchField, matches} from './table.js';
@@ -20,12 +20,12 @@ export async function show(container, context) {
   const name = parts[1];
   const tab = parts[2] in TABS ? parts[2] : 'messages';
   const summary = new TopicSummary(name, context);
-  const content = h('div', {class: 'content'});
+  const content = div('content');
   container.append(
     h('p', {class: 'path'}, anchor('#/topics', 'Topics')),
     heading(name, summary.element),
     summary.conflicts,
-    h('div', {class: 'tabs'}, Object.entries(TABS).map(([id, title]) =>
+    div('tabs', Object.entries(TABS).map(([id, title]) =>
       h('a', {href: link(name, id === 'messages' ? '' : id), 'aria-current': id === tab && 'page'}, title))),
     content);
 
@@ -41,7 +41,7 @@ export async function show(container, context) {
 
 async function showWhy(content, name, {signal}) {
   const diagnosis = why('Check again', path`topics/${name}/why`, signal);
-  content.append(diagnosis.answer, h('div', {class: 'toolbar'}, diagnosis.button));
+  content.append(diagnosis.answer, div('toolbar', diagnosis.button));
   await diagnosis.ask();
 }
 
@@ -172,7 +172,7 @@ async function showSettings(content, name, summary, {signal, fail}) {
   });
   search.addEventListener('input', update);
   content.append(
-    h('div', {class: 'filters'}, search,
+    div('filters', search,
       button('Add partitions', addPartitions),
       button('Empty the topic', empty, 'dangerous'),
       button('Delete the topic', remove, 'dangerous')),

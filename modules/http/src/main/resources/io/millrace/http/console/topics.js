@@ -1,6 +1,6 @@
 // The topics, with size and traffic.
 
-import {h, every, button, heading, anchor, badge} from './dom.js';
+import {h, div, every, button, heading, anchor, badge} from './dom.js';
 import {get, send} from './api.js';
 import {Table, searchField, matches} from './table.js';
 import {bytes, count} from './format.js';
@@ -51,7 +51,7 @@ export async function show(container, {query, signal, fail}) {
   for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
   container.append(
     heading('Topics', button('Create a topic', createTopic, 'primary')),
-    h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal topics')),
+    div('filters', search, h('label', null, internal, ' Internal topics')),
     table.element, hint);
   await every(5, signal, async () => {
     [topics, rates] = await Promise.all([listTopics(signal), topicRates(signal)]);

@@ -1,6 +1,6 @@
 // The users that log in with a password, and the permissions of all clients.
 
-import {h, every, replace, paragraph, button, heading, summaryLine, badge} from './dom.js';
+import {h, div, every, replace, paragraph, button, heading, summaryLine, badge} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {field, openDialog, select, input, checkbox, deletion} from './dialog.js';
@@ -59,7 +59,7 @@ export async function show(container, {signal, fail}) {
   container.append(
     heading('Users', button('Create a user', () => setPassword('', refresh), 'primary')),
     users.element,
-    h('div', {class: 'title'}, h('h2', null, 'Permissions'), button('Add a permission', () => addRight(refresh))),
+    div('title', h('h2', null, 'Permissions'), button('Add a permission', () => addRight(refresh))),
     notice, rights.element);
   await every(15, signal, refresh, fail);
 }

@@ -1,6 +1,6 @@
 // Why a group is behind or a topic not writable, as `millrace why` says it.
 
-import {h, replace, paragraph, button, summaryLine} from './dom.js';
+import {h, div, replace, paragraph, button, summaryLine} from './dom.js';
 import {get} from './api.js';
 import {copyButton} from './command.js';
 import {clock} from './format.js';
@@ -23,6 +23,6 @@ export function why(question, target, signal) {
 }
 
 function causeBox({summary, advice, command}) {
-  return h('div', {class: 'problem'}, h('strong', null, summary), paragraph(advice),
+  return div('problem', h('strong', null, summary), paragraph(advice),
     command && paragraph(h('code', {class: 'command'}, `bin/${command}`), ' ', copyButton(`bin/${command}`)));
 }
