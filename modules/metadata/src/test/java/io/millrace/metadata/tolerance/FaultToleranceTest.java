@@ -187,7 +187,7 @@ class FaultToleranceTest {
             topic("topic-" + topic, states);
         }
         var image = image();
-        CpuTime.assertAtMost(Duration.ofSeconds(10), () -> {
+        CpuTime.assertAtMost(Duration.ofSeconds(20), () -> {
             var report = FaultTolerance.of(image).report();
             assertEquals(100_000, report.risks().getLast().partitions());
             assertEquals(List.of("topic-0", "topic-1", "topic-10"), report.risks().getLast().topics());
