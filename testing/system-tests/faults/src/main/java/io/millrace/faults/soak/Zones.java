@@ -114,8 +114,7 @@ final class Zones {
     }
 
     private boolean saysItSurvives() throws Exception {
-        nodes.getFirst().run(home, "cluster wait --timeout 3m");
-        return true;
+        return nodes.getFirst().metric("millrace_failure_domains_critical\\{.*}") == 0;
     }
 
     /// Writes that still wait are missing in the summary, so their number counts too.
