@@ -26,6 +26,7 @@ final class VoterReconfiguration {
 
     private static final Duration START_VOTER_TIMEOUT = Duration.ofSeconds(20);
     private static final long RETRY_DELAY_NS = 1_000_000_000;
+    private static final long MAX_FAILURE_PAUSE_NS = 16 * RETRY_DELAY_NS;
 
     private final int self;
     private final Loop quorumLoop;
@@ -41,8 +42,11 @@ final class VoterReconfiguration {
     /// The voters after the change in progress; empty if there is none.
     private List<Integer> pendingVoters = List.of();
 
-    /// The nodes that have failed to open a Raft log. They are asked again when no other node can do instead.
+    /// The nodes that have failed to open a Raft log or to catch up. Other nodes are chosen instead for a while.
     private final Set<Integer> failedNodes = new HashSet<>();
+
+    /// For how long a failed node is passed over. It doubles with each failure in a row.
+    private long failurePauseNs = RETRY_DELAY_NS;
 
     private boolean isOwnVoteNext;
 
@@ -72,7 +76,6 @@ final class VoterReconfiguration {
         if (!current.contains(self)) return;
         var wanted = VoterSelection.select(image, current, self, absences(state));
         isOwnVoteNext = !wanted.contains(self);
-        if (wanted.equals(current)) failedNodes.clear();
         if (!wanted.equals(current) && !isOwnVoteNext) {
             isInProgress = true;
             pendingVoters = wanted;
@@ -139,9 +142,15 @@ final class VoterReconfiguration {
                 .send(PeerApi.START_VOTER, ByteBuffer.allocate(0), START_VOTER_TIMEOUT)
                 .map(result -> {
                     var refusal = refusal(result);
-                    if (!refusal.isEmpty()) failedNodes.add(node);
+                    if (!refusal.isEmpty()) passOver(List.of(node));
                     return refusal;
                 });
+    }
+
+    private void passOver(List<Integer> nodes) {
+        failedNodes.addAll(nodes);
+        quorumLoop.schedule(failurePauseNs, () -> nodes.forEach(failedNodes::remove));
+        failurePauseNs = Math.min(2 * failurePauseNs, MAX_FAILURE_PAUSE_NS);
     }
 
     /// Why a node did not open its Raft log; empty when it did.
@@ -166,10 +175,14 @@ final class VoterReconfiguration {
             switch (outcome) {
                 case MetadataLog.Committed _ -> {
                     LOG.info("changed the voters to {}, from {}", wanted, current);
+                    failurePauseNs = RETRY_DELAY_NS;
                     // if this command fails, checkVoters repeats it
                     if (!isHandingOver(wanted)) localController.decide(new SetVoters(wanted), _ -> {});
                 }
-                case MetadataLog.Lost(var why) -> LOG.info("cannot change the voters to {} now: {}", wanted, why);
+                case MetadataLog.Lost(var why) -> {
+                    LOG.info("cannot change the voters to {} now: {}", wanted, why);
+                    passOver(wanted.stream().filter(node -> !current.contains(node)).toList());
+                }
             }
             finishLater();
         });

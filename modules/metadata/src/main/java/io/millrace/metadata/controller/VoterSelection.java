@@ -22,7 +22,7 @@ public final class VoterSelection {
     /// What the controller knows about nodes besides the image.
     ///
     /// @param lost         nodes that have been down for longer than the grace time
-    /// @param unresponsive voters that are out of contact, and other nodes that have failed to open a Raft log
+    /// @param unresponsive voters that are out of contact, and other nodes that have just failed to become voters
     public record Absences(Set<Integer> lost, Set<Integer> unresponsive) {
 
         public static final Absences NONE = new Absences(Set.of(), Set.of());
@@ -64,6 +64,7 @@ public final class VoterSelection {
         // A voter that is down is expected back, and the quorum takes no further risk meanwhile.
         if (isOnlyForBalance && nodes(current).anyMatch(this::isDown)) return current;
         return stepsTowards(target).stream()
+                .filter(voters -> voters.contains(leader) || nodes(current).anyMatch(this::isSuccessor))
                 .min(Comparator.comparingInt((List<Integer> voters) -> -spareVotes(voters))
                         .thenComparingLong(this::countIndispensableRacks)
                         .thenComparing(voters -> !voters.contains(leader)))
@@ -143,11 +144,15 @@ public final class VoterSelection {
     private List<Integer> withSuccessor() {
         var voters = new TreeSet<>(nodes(current).map(Node::id).toList());
         var successors = image.nodes().stream()
-                .filter(node -> node.isActive() && isEligible(node))
+                .filter(this::isSuccessor)
                 .toList();
         if (!successors.isEmpty() && successors.stream().noneMatch(node -> voters.contains(node.id())))
             voters.add(TargetVoters.among(successors, _ -> false).getFirst().id());
         return List.copyOf(voters);
+    }
+
+    private boolean isSuccessor(Node node) {
+        return node.id() != leader && node.isActive() && isEligible(node);
     }
 
     private List<Node> running(List<Integer> ids) {

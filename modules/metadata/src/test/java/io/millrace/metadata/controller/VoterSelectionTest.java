@@ -136,6 +136,14 @@ class VoterSelectionTest {
     }
 
     @Test
+    void theLeaderKeepsItsVoteUntilAnotherVoterCanLead() {
+        var cluster = inRacks("aaaabc");
+        empty(cluster, 5);
+        empty(cluster, 6);
+        assertEquals(List.of(1, 4, 6), next(cluster, 4, 4, 5, 6));
+    }
+
+    @Test
     void aNodeThatCannotOpenALogIsPassedOver() {
         var absences = new Absences(Set.of(), Set.of(2));
         assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aaaa").image(), List.of(1), 1, absences));
@@ -185,7 +193,7 @@ class VoterSelectionTest {
 
     /// A node for each letter.
     private static TestController inRacks(String racks) {
-        var cluster = new TestController();
+        var cluster = TestController.createWithNodes();
         for (int id = 1; id <= racks.length(); id++) cluster.start(id, new Uuid(id, 1), racks.substring(id - 1, id));
         return cluster;
     }

@@ -93,7 +93,9 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
                         && report.voters().contains(report.node()))
                 .toList();
         for (var report : voting) {
+            // the log of a former voter still names that node, but the others would not vote for it
             var running = voting.stream()
+                    .filter(other -> other.voters().contains(report.node()))
                     .map(SurvivorReport::node)
                     .filter(report.voters()::contains)
                     .toList();
