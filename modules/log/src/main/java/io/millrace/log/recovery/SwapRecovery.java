@@ -62,8 +62,9 @@ final class SwapRecovery {
         }
     }
 
-    /// Installs a `.swap` segment. It got that name when it was complete, so the segments that it covers can be
-    /// deleted.
+    /// Installs a `.swap` segment. It got that name when it was complete, but it may be back from an earlier copy.
+    ///
+    /// Invariant: the segments that it covers are deleted only if it was made from them.
     private void install(long base) throws IOException {
         var swap = file(base, LogFileNames.LOG_SUFFIX + LogFileNames.SWAP_SUFFIX);
         var contents = read(swap, base);
@@ -73,18 +74,29 @@ final class SwapRecovery {
             disk.delete(swap);
             return;
         }
-        if (end >= 0 && isRedundant(base, end) && !isCompactedFromLog(base, contents) && !isSegmentStale(base, end)) {
-            LOG.info("{} is deleted: the log is complete without it", swap);
-            disk.delete(swap);
+        var replaced =
+                LogFileNames.offsetsOf(disk.list(dir), LogFileNames.LOG_SUFFIX).subSet(base, Math.max(base, end));
+        var segments = replaced.stream().map(other -> file(other, LogFileNames.LOG_SUFFIX)).toList();
+        var origin = SwapOrigin.of(disk, swap, segments);
+        boolean hasOtherRecords = origin == SwapOrigin.OTHER_RECORDS;
+        if (end >= 0
+                && isRedundant(base, end)
+                && (hasOtherRecords || !isCompactedFromLog(base, contents))
+                && !isSegmentStale(base, end)) {
+            if (hasOtherRecords) {
+                setAside(swap, base, "the log has other records at its offsets");
+            } else {
+                LOG.info("{} is deleted: the log is complete without it", swap);
+                disk.delete(swap);
+            }
             disk.syncDirectory(dir);
             return;
         }
         LOG.info("installing compacted or repaired segment {}", swap);
-        for (var name : disk.list(dir)) {
-            var other = LogFileNames.parseOffset(name, LogFileNames.LOG_SUFFIX);
-            if (other.isPresent() && other.getAsLong() >= base && other.getAsLong() < end) {
-                deleteReplaced(other.getAsLong(), other.getAsLong() > base);
-            }
+        for (long other : replaced) {
+            if (origin != SwapOrigin.THESE_SEGMENTS)
+                setAside(file(other, LogFileNames.LOG_SUFFIX), other, "its replacement may have other records");
+            deleteReplaced(other, other > base);
         }
         disk.syncDirectory(dir);
         for (var suffix : INDEX_SUFFIXES) {
@@ -109,7 +121,8 @@ final class SwapRecovery {
             if (otherEnd < 0 && other == base) return false;
             covered = Math.max(covered, otherEnd);
         }
-        boolean isLogEnd = bases.contains(base)
+        boolean reachesLastSegment = covered > first && bases.higher(covered) == null;
+        boolean isLogEnd = (bases.contains(base) || reachesLastSegment)
                 && !points.areDurablePointsUncertain()
                 && covered >= points.durablePoint(partitionDir.name());
         return covered >= end || isLogEnd;
@@ -172,6 +185,14 @@ final class SwapRecovery {
             if (segment.toString().endsWith(LogFileNames.SWAP_SUFFIX)) throw e;
             return Contents.INVALID;
         }
+    }
+
+    private void setAside(Path records, long base, String reason) throws IOException {
+        int number = 1;
+        while (disk.exists(file(base, "." + number + LogFileNames.TRUNCATED_SUFFIX))) number++;
+        var kept = file(base, "." + number + LogFileNames.TRUNCATED_SUFFIX);
+        LOG.warn("{} is set aside as {}: {}. `millrace log dump --records` shows it", records, kept, reason);
+        disk.rename(records, kept);
     }
 
     /// @param withShared whether to delete the files that belong to the base offset as well, since no segment
