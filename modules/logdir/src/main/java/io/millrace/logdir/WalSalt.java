@@ -52,13 +52,13 @@ final class WalSalt {
         for (var name : disk.list(dir)) {
             var path = dir.resolve(name);
             if (!name.startsWith(WriteAheadLog.FILE_PREFIX) || disk.sizeBytes(path) == 0) continue;
-            isWritten = true;
-            var start = ByteBuffer.allocate(2 * Long.BYTES);
+            var start = ByteBuffer.allocate(WalFrame.HEADER_BYTES);
             try (var file = disk.openToRead(path)) {
                 file.readFully(start, 0);
             }
             var salt = new Uuid(start.getLong(0), start.getLong(Long.BYTES));
             if (salt.equals(stored)) return Optional.of(salt);
+            isWritten |= !endsInFirstFrame(WalFrame.parseHeader(start.flip(), salt), disk.sizeBytes(path));
             if (salt.equals(Uuid.ZERO_UUID)
                     || WalReader.find(disk, List.of(path), salt).lastFrameNumber() == 0) continue;
             LOG.warn("{} is missing, corrupt or out of date: it is restored from {}", dir.resolve(FILE), path);
@@ -66,6 +66,11 @@ final class WalSalt {
         }
         if (isWritten && stored == null) throw new IOException(errorMessage(dir.resolve(FILE), "missing or damaged"));
         return Optional.ofNullable(stored);
+    }
+
+    /// Whether a full disk or a crash has cut the first write short. No salt would find a frame in such a file.
+    private static boolean endsInFirstFrame(WalFrame.@Nullable Header first, long sizeBytes) {
+        return sizeBytes < (first == null ? WalFrame.BLOCK_BYTES : first.blockBytes());
     }
 
     /// The salt of a log directory that has one.

@@ -9,6 +9,7 @@ import io.millrace.disk.TestClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,5 +88,27 @@ final class WalSaltTest {
 
         disk.delete(FILE);
         assertNotEquals(salt, salt());
+    }
+
+    /// A full disk takes only a part of the first frame, so nothing has been acknowledged.
+    @Test
+    void aLostSaltIsReplacedIfNoFrameWasEverComplete() throws IOException {
+        var segment = DIR.resolve("segment");
+        disk.replaceContent(segment, new byte[10_000]);
+        for (int written : List.of(1, 30, 100, WalFrame.BLOCK_BYTES, 9_000)) {
+            disk.delete(FILE);
+            var log = new WriteAheadLog(disk, DIR, LIMITS, salt(), List.of(), 1);
+            try (var from = disk.openToRead(segment)) {
+                log.addData(LOG, from, 0, 0, 10_000, 1);
+            }
+            log.sync();
+            log.close();
+            disk.replaceContent(FILE, Arrays.copyOf(disk.bytes(FILE), written));
+            disk.delete(DIR.resolve(WalSalt.FILE));
+
+            var replaced = salt();
+
+            assertEquals(replaced, salt());
+        }
     }
 }
