@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the invariants of the cluster after every iteration of an event loop. Unlike any node, it has direct
@@ -43,6 +44,7 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
     private boolean isEnding;
     private boolean hasLostPageCache;
     private final Map<PartitionId, ReplicaSetChecker> partitions = new HashMap<>();
+    private final UnopenedPartitions unopened = new UnopenedPartitions(partitions::containsKey);
     private final CordonChecker cordons = new CordonChecker();
 
     /// The latest cluster image that any node has.
@@ -66,6 +68,7 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
         if (process.image().index() > latestImage.index()) {
             latestImage = process.image();
             partitions.values().forEach(replicas -> replicas.onImage(latestImage));
+            unopened.onImage(latestImage);
             if (listener != null) listener.onImage(latestImage);
         }
         var shard = shardOf(loop, process);
@@ -112,7 +115,7 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
                 .contains("compact");
     }
 
-    private static boolean isInPageCache(String topic, ClusterImage image) {
+    static boolean isInPageCache(String topic, ClusterImage image) {
         var config = ConfigValues.of(image.config(ConfigResource.topic(topic)));
         return "page-cache".equals(config.text(TopicSettings.DURABILITY.name()));
     }
@@ -187,9 +190,10 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
 
     /// The partitions for [UncleanElections], by topic name and index.
     List<TopicPartitionRef> partitionsForUncleanElection() {
-        return partitions.entrySet().stream()
+        var opened = partitions.entrySet().stream()
                 .filter(entry -> entry.getValue().needsUncleanElection(latestImage))
-                .map(Map.Entry::getKey)
+                .map(Map.Entry::getKey);
+        return Stream.concat(opened, unopened.forUncleanElection(latestImage, replacedDisks()))
                 .map(id -> new TopicPartitionRef(
                         latestImage.topic(id.topicId()).orElseThrow().name(), id.index()))
                 .sorted(Comparator.comparing(TopicPartitionRef::topic).thenComparingInt(TopicPartitionRef::partition))

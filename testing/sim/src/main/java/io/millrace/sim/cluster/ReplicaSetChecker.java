@@ -270,11 +270,9 @@ final class ReplicaSetChecker {
     /// Whether the partition needs one of the [UncleanElections].
     boolean needsUncleanElection(ClusterImage image) {
         var state = state(image);
-        if (state == null || state.hasLeader() || !state.eligibleLeaders().isEmpty()) return false;
-        long lost = state.replicas().stream().filter(lostBefore::contains).count();
         return committedEnd == 0
-                && state.replicas().size() > 1
-                && lost >= (isInPageCache || couldCommitOnOneReplica ? 1 : 2);
+                && state != null
+                && UncleanElections.isNeeded(state, lostBefore, isInPageCache || couldCommitOnOneReplica);
     }
 
     private static boolean isElectable(ReplicaModel replica, PartitionState state) {

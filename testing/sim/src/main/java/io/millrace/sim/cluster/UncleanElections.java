@@ -2,6 +2,7 @@ package io.millrace.sim.cluster;
 
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicPartitionRef;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,6 +25,13 @@ final class UncleanElections {
                 .flatMap(node -> Stream.ofNullable(node.runningProcess()))
                 .findFirst()
                 .ifPresent(node -> start(node, partitions));
+    }
+
+    /// Whether lost disks explain that a partition without committed records has no eligible replica.
+    static boolean isNeeded(PartitionState state, List<Integer> lostDisks, boolean dependsOnOneDisk) {
+        if (state.hasLeader() || !state.eligibleLeaders().isEmpty()) return false;
+        long lost = state.replicas().stream().filter(lostDisks::contains).count();
+        return state.replicas().size() > 1 && lost >= (dependsOnOneDisk ? 1 : 2);
     }
 
     /// @param node a running node, which passes the command to the controller

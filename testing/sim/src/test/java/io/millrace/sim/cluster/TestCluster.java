@@ -91,6 +91,16 @@ final class TestCluster {
 
     /// The same with settings of its own.
     void createTopic(String name, List<Integer> replicas, Map<String, String> settings) {
+        submitTopic(name, replicas, settings);
+        await(
+                "node " + replicas.getFirst() + " leads " + name,
+                START_TIMEOUT_MS,
+                () -> partitions(replicas.getFirst())
+                        .anyMatch(partition -> partition.topic().equals(name) && partition.isLeader()));
+    }
+
+    /// The same without waiting.
+    void submitTopic(String name, List<Integer> replicas, Map<String, String> settings) {
         var process = process(nodes.getFirst());
         var configs = new TreeMap<>(settings)
                 .entrySet().stream()
@@ -101,11 +111,6 @@ final class TestCluster {
         var command = new CreateTopics(List.of(topic), new CreationDefaults(1, replicas.size()), 0, false);
         var loop = process.process().loops().getFirst();
         loop.execute(() -> process.quorum().submit(command, loop).thenAccept(_ -> {}));
-        await(
-                "node " + replicas.getFirst() + " leads " + name,
-                START_TIMEOUT_MS,
-                () -> partitions(replicas.getFirst())
-                        .anyMatch(partition -> partition.topic().equals(name) && partition.isLeader()));
     }
 
     Stream<Partition> partitions(int node) {
