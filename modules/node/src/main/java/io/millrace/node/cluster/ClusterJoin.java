@@ -14,6 +14,7 @@ import io.millrace.quorum.JoinResult;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;
+import java.net.InetAddress;
 import java.time.Duration;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -84,6 +85,7 @@ final class ClusterJoin {
     private static void checkAdvertisedAddress(HostPort memberAddress, HostPort advertisedAddress)
             throws StartupException {
         if (memberAddress.isLoopback() || !advertisedAddress.isLoopback()) return;
+        if (PeerList.resolve(memberAddress).filter(InetAddress::isLoopbackAddress).isPresent()) return;
         throw StartupException.of(
                 "the node at %s advertises %s, which is reachable from its own machine only: restart it with --listen %s:9092 (it keeps its data), then start this node again"
                         .formatted(memberAddress, advertisedAddress, memberAddress.host()));

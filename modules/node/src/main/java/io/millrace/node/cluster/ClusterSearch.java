@@ -26,6 +26,7 @@ import io.millrace.rpc.PeerServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,9 +55,9 @@ public final class ClusterSearch {
 
     private static final int ROUNDS_PER_MESSAGE = 30;
 
-    private final NodeConfig config;
+    private NodeConfig config;
     private final JoinOptions options;
-    private final Formation formation;
+    private Formation formation;
     private final Clock clock;
     private final Pause pause;
     private final ClusterKey key;
@@ -87,6 +88,11 @@ public final class ClusterSearch {
         return run(hasList() ? INTERVAL_WITH_LIST : INTERVAL);
     }
 
+    /// The configuration after [#run], which may have learnt where this node has to listen.
+    public NodeConfig config() {
+        return config;
+    }
+
     /// @param interval for how long to listen before each round
     JoinOptions run(Duration interval) throws StartupException, InterruptedException {
         var dir = config.dataDir();
@@ -96,50 +102,96 @@ public final class ClusterSearch {
         if (DataDirSetup.hasIdentity(dir)
                 || (!hasList() && config.clusterListener().port() == 0)) return options.founding(formation.isRestore());
         DataDirSetup.refuseOtherData(dir);
-        try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);
-                var _ = listen(loops)) {
-            return search(loops, interval);
+        try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE)) {
+            awaitOwnName(interval);
+            while (true) {
+                try (var _ = listen(loops)) {
+                    var decided = search(loops, interval);
+                    if (decided.isPresent()) return decided.get();
+                }
+            }
         } catch (IOException e) {
             throw DataDirSetup.startupException(dir, e);
         }
     }
 
-    private JoinOptions search(EventLoopGroup loops, Duration interval)
+    /// A node can listen at its listed name only when that is published.
+    private void awaitOwnName(Duration interval) throws InterruptedException {
+        var address = config.clusterListener();
+        if (!address.equals(formation.peers().self())) return;
+        for (int round = 0; PeerList.resolve(address).isEmpty(); round++) {
+            if (round % ROUNDS_PER_MESSAGE == 0)
+                LOG.info("this node has no data, and waits: its host name {} does not resolve", address.host());
+            pause.sleep(interval);
+        }
+    }
+
+    /// Empty if this node has to listen at another address first.
+    private Optional<JoinOptions> search(EventLoopGroup loops, Duration interval)
             throws StartupException, InterruptedException, IOException {
         var channels = ClusterJoin.channels(loops, key);
+        var recognition = new SelfRecognition(
+                config, ownAnswer(), address -> PeerAnswer.askAll(List.of(address), channels, loops.get(0)).values());
         Map<HostPort, PeerAnswer> previous = Map.of();
         long changedNs = clock.monotonicNs();
         for (int round = 0; ; round++) {
             if (round == 0) awaitVisitor(interval);
             else pause.sleep(interval);
+            var published = formation.peers().unresolved().stream().filter(PeerList::isLocal).toList();
             var answers = PeerAnswer.askAll(formation.peers().others(), channels, loops.get(0));
+            boolean hasChanged = !answers.equals(previous);
+            if (hasChanged) changedNs = clock.monotonicNs();
+            previous = Map.copyOf(answers);
+            var unchanged = Duration.ofNanos(clock.monotonicNs() - changedNs);
+            var self = recognition.find(answers, unchanged).filter(_ -> formation.peers().self() == null);
+            self.ifPresent(answers::remove);
             // an outdated host name can lead to this node
             answers.replaceAll((_, answer) -> answer.equals(ownAnswer()) ? new PeerAnswer.Silent() : answer);
-            if (!answers.equals(previous)) changedNs = clock.monotonicNs();
-            switch (decide(answers, Duration.ofNanos(clock.monotonicNs() - changedNs))) {
-                case Formation.Found(boolean isConfirmed) -> {
-                    if (!isConfirmed && formation.peers().hasOthers())
-                        LOG.warn(
-                                "beginning a new cluster on probation: some listed nodes are silent, and may have a cluster");
-                    return options.founding(isConfirmed);
-                }
-                case Formation.Restore _ -> {
-                    return options.founding(true);
-                }
-                case Formation.Join(var member) -> {
-                    return options.joining(member);
-                }
-                case Formation.Refuse(var reason) -> throw StartupException.of(reason);
-                case Formation.Wait(var reason) -> {
-                    if (!answers.equals(previous) || round % ROUNDS_PER_MESSAGE == 0)
-                        LOG.info("this node has no data, and waits: {}", reason);
-                }
-            }
-            previous = answers;
+            if (self.isEmpty() && moveToOneOf(published, answers)) return Optional.empty();
+            var rules = self.map(formation::at).orElse(formation);
+            var decision = decide(rules, answers, unchanged);
+            boolean founds = decision instanceof Formation.Found || decision instanceof Formation.Restore;
+            if (founds && self.isPresent() && recognition.isShared(self.get()))
+                decision = new Formation.Wait(self.get() + " does not always lead here: list each node's own address");
+            var decided = carryOut(decision, rules.peers(), hasChanged || round % ROUNDS_PER_MESSAGE == 0);
+            if (decided.isPresent()) return decided;
         }
     }
 
-    private Formation.Decision decide(Map<HostPort, PeerAnswer> answers, Duration unchanged)
+    /// Takes a name of this machine at which no other node answers, as if it had been published before the start.
+    private boolean moveToOneOf(List<HostPort> published, Map<HostPort, PeerAnswer> answers) {
+        var free = published.stream().filter(address -> answers.get(address) instanceof PeerAnswer.Silent).findFirst();
+        if (free.isEmpty()) return false;
+        formation = formation.at(free.get());
+        config = PeerSetup.listeningAt(free.get(), config);
+        return true;
+    }
+
+    /// Empty if this node has to wait.
+    private Optional<JoinOptions> carryOut(Formation.Decision decision, PeerList peers, boolean isMessageDue)
+            throws StartupException {
+        var listed = hasList() ? options.withPeers(peers) : options;
+        return switch (decision) {
+            case Formation.Found(boolean isConfirmed) -> {
+                if (!isConfirmed && peers.hasOthers())
+                    LOG.warn("beginning a new cluster on probation: some listed nodes are silent, and may have a"
+                            + " cluster");
+                yield Optional.of(listed.founding(isConfirmed));
+            }
+            case Formation.Restore _ -> Optional.of(listed.founding(true));
+            case Formation.Join(var member) -> Optional.of(listed.joining(member));
+            case Formation.Refuse(var reason) -> throw StartupException.of(reason);
+            case Formation.Wait(var reason) -> {
+                var hint =
+                        "; it listens at %s, and has not found itself in the list".formatted(config.clusterListener());
+                if (isMessageDue)
+                    LOG.info("this node has no data, and waits: {}{}", reason, peers.self() == null ? hint : "");
+                yield Optional.empty();
+            }
+        };
+    }
+
+    private Formation.Decision decide(Formation rules, Map<HostPort, PeerAnswer> answers, Duration unchanged)
             throws StartupException, InterruptedException, IOException {
         var conflict = ClusterConflict.read(config.dataDir());
         if (conflict.isEmpty() && visitor.isDone()) {
@@ -147,7 +199,7 @@ public final class ClusterSearch {
             DataDirSetup.create(config.dataDir());
             ClusterConflict.store(config.dataDir(), conflict.get());
         }
-        var decision = formation.decide(answers, unchanged, conflict);
+        var decision = rules.decide(answers, unchanged, conflict);
         boolean wouldOwnStore =
                 config.layers().hasObjectStore() && !config.values().get(ObjectStoreSettings.READ_ONLY);
         if (!(decision instanceof Formation.Found found) || !hasList() || !wouldOwnStore) return decision;

@@ -76,6 +76,11 @@ record Formation(PeerList peers, boolean needsMajority, boolean isRestore) {
         return isRestore ? new Restore() : new Found(areAllEmpty && peers.hasOthers());
     }
 
+    /// The same rules for a node that has found its address in the list.
+    Formation at(HostPort self) {
+        return new Formation(new PeerList(peers.addresses(), self), needsMajority, isRestore);
+    }
+
     /// An empty cluster must not take the place of the cluster whose backups are in its object store.
     static Decision decide(Found found, Result<StoredBackups.Contents> store) {
         return switch (store) {

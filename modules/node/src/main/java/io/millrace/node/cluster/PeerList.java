@@ -5,18 +5,21 @@ import io.millrace.config.PeerSettings;
 import io.millrace.config.ServerSettings;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes that Kafka's settings name as controllers. A node looks for its cluster at their addresses.
 ///
-/// @param addresses in the order of the setting
-/// @param self      the address of this node; null if it is not listed
-public record PeerList(List<HostPort> addresses, @Nullable HostPort self) {
+/// @param addresses  in the order of the setting
+/// @param self       the address of this node; null if it is not known to be listed
+/// @param unresolved the addresses that may be this node's, but whose host names were not published yet
+public record PeerList(List<HostPort> addresses, @Nullable HostPort self, List<HostPort> unresolved) {
 
     public static final PeerList NONE = new PeerList(List.of(), null);
 
@@ -24,6 +27,11 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self) {
     public static final String NEEDS_TOKEN = "the nodes of a cluster need a shared secret: set MILLRACE_TOKEN on all of"
             + " them, to the output of `openssl rand -hex 32`, or to the token of a node that runs already"
             + " (`millrace cluster invite`)";
+
+    /// A list without addresses that are in doubt.
+    public PeerList(List<HostPort> addresses, @Nullable HostPort self) {
+        this(addresses, self, List.of());
+    }
 
     /// Reads the list, and finds this node in it: by its id, by its address, or as a host name of this machine.
     ///
@@ -46,12 +54,17 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self) {
         }
         if (self == null)
             self = withoutId.stream().filter(own::contains).findFirst().orElse(null);
-        if (self == null && !settings.apply(ServerSettings.PROCESS_ROLES.name()).equals("broker"))
-            self = withoutId.stream()
-                    .filter(address -> isLocal(address, own))
-                    .findFirst()
-                    .orElse(null);
-        return new PeerList(List.copyOf(addresses), self);
+        var all = List.copyOf(addresses);
+        if (self != null || settings.apply(ServerSettings.PROCESS_ROLES.name()).equals("broker"))
+            return new PeerList(all, self);
+        withoutId.removeIf(address -> !own.isEmpty() && own.stream().noneMatch(each -> each.port() == address.port()));
+        var unresolved = withoutId.stream().filter(address -> resolve(address).isEmpty()).toList();
+        return withoutId.stream()
+                .filter(address -> isNameOf(address, own))
+                .findFirst()
+                .or(() -> withoutId.stream().filter(PeerList::isLocal).findFirst())
+                .map(address -> new PeerList(all, address))
+                .orElseGet(() -> new PeerList(all, null, unresolved));
     }
 
     /// The name of the setting that has the list.
@@ -78,12 +91,23 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self) {
         }
     }
 
-    private static boolean isLocal(HostPort address, List<HostPort> own) {
-        if (!own.isEmpty() && own.stream().noneMatch(each -> each.port() == address.port())) return false;
+    /// Tells apart the nodes that use one port on several addresses of a machine.
+    private static boolean isNameOf(HostPort listed, List<HostPort> own) {
+        var host = resolve(listed);
+        return host.isPresent() && own.stream().anyMatch(each -> !each.isWildcard() && host.equals(resolve(each)));
+    }
+
+    /// Whether the host is known to be this machine.
+    static boolean isLocal(HostPort address) {
         try {
             return NetworkInterface.getByInetAddress(InetAddress.getByName(address.host())) != null;
         } catch (IOException _) {
             return false; // the name of a container resolves only while it runs
         }
+    }
+
+    /// Empty while the host name is not published.
+    static Optional<InetAddress> resolve(HostPort address) {
+        return Optional.ofNullable(new InetSocketAddress(address.host(), address.port()).getAddress());
     }
 }

@@ -102,6 +102,13 @@ public record PeerSetup(Map<String, String> texts, JoinOptions options) {
                 && (usual.host().isEmpty() || usual.host().equals(address.host()));
     }
 
+    /// The configuration of a node that has learnt its listed address after the start.
+    static NodeConfig listeningAt(HostPort listed, NodeConfig config) {
+        var texts = new HashMap<>(config.layers().startup());
+        listenAt(listed, config, texts);
+        return NodeConfig.of(texts);
+    }
+
     private static void listenAt(HostPort listed, NodeConfig config, Map<String, String> texts) {
         if (config.hasClusterListener()) return;
         var host =

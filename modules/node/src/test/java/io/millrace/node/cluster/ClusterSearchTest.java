@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,47 @@ class ClusterSearchTest {
                         Optional.of(other.address()), search.run(Duration.ZERO).memberAddress());
             }
         }
+    }
+
+    @Test
+    void aNodeKnowsItselfByTheHandshake() throws Exception {
+        var alias = new HostPort("localhost", address.port());
+        var decided = impatientSearch(address, new PeerList(List.of(alias), null)).run(Duration.ZERO);
+
+        assertTrue(decided.isNewCluster());
+        assertEquals(alias, decided.peers().self());
+    }
+
+    @Test
+    void aNodeMovesToItsListedAddressWhenTheNameIsPublished() throws Exception {
+        try (var other = new ReservedPort()) {
+            var search = impatientSearch(other.address(), new PeerList(List.of(address), null, List.of(address)));
+
+            assertTrue(search.run(Duration.ZERO).isNewCluster());
+            assertEquals(address, search.config().clusterListener());
+        }
+    }
+
+    @Test
+    void aLoadBalancerOrAnOutdatedNameIsNotTakenForThisNode() throws Exception {
+        var own = new PeerAnswer.Empty("own", "");
+        var answers = List.<PeerAnswer>of(own, own, new PeerAnswer.Empty("other", "")).iterator();
+        var config = NodeConfig.of(Map.of("cluster.advertise", "127.0.0.2:9093"));
+        var recognition = new SelfRecognition(config, own, _ -> List.of(answers.next()));
+
+        assertTrue(recognition.isShared(address));
+        assertEquals(Optional.empty(), recognition.find(Map.of(address, own), Duration.ZERO));
+        assertEquals(Optional.of(address), recognition.find(Map.of(address, own), Formation.SILENCE));
+    }
+
+    /// Fails instead of waiting for ever.
+    private ClusterSearch impatientSearch(HostPort own, PeerList peers) {
+        var clients = "PLAINTEXT://" + new HostPort(own.host(), own.port() - 1);
+        var config = NodeConfig.of(Map.of("log.dirs", dir.toString(), "listeners", clients));
+        var options = new JoinOptions(Optional.empty(), Optional.of(key), false).withPeers(peers);
+        var rounds = new AtomicInteger();
+        return new ClusterSearch(
+                config, options, false, Uuid.randomUuid(), clock, _ -> assertTrue(rounds.incrementAndGet() < 5));
     }
 
     private ClusterSearch search(HostPort own, HostPort... listed) {
