@@ -55,8 +55,7 @@ public final class SettingRegistry {
 
     /// Settings that must be the same on all nodes. Their values in the startup configuration of a node have no
     /// effect.
-    private static final Set<String> CLUSTER_WIDE =
-            Set.of(TopicSettings.MIN_INSYNC_REPLICAS.name(), ServerSettings.LEADERSHIP_ALLOWED.name());
+    private static final Set<String> CLUSTER_WIDE = Set.of(ServerSettings.LEADERSHIP_ALLOWED.name());
 
     /// Settings about one node that other nodes obey, so they are only in the metadata log.
     private static final Set<String> OF_ONE_NODE = Set.of(

@@ -178,12 +178,12 @@ class StartupConfigReaderTest {
     @Test
     void clusterSettingsHaveNoEffectInAStartupConfiguration() {
         var read = new StartupConfigReader()
-                .addAssignments(List.of("min.insync.replicas=2"))
+                .addAssignments(List.of("leadership.allowed=false", "min.insync.replicas=2"))
                 .read(NO_PROVIDERS);
         assertEquals(List.of(), read.problems());
         assertEquals(
-                List.of("--set: min.insync.replicas is a setting of the cluster and has no effect at startup; "
-                        + "set it with: millrace config set min.insync.replicas=VALUE --broker default"),
+                List.of("--set: leadership.allowed is a setting of the cluster and has no effect at startup; "
+                        + "set it with: millrace config set leadership.allowed=VALUE --broker default"),
                 read.warnings());
     }
 

@@ -192,9 +192,9 @@ final class NodeStartup {
                 ? null
                 : resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
         ClusterFiles.repair(initialConfig.dataDir(), given);
-        var join = new ClusterSearch(
-                        initialConfig, given, restoreOptions.isRequested(), Uuid.randomUuid(), clock, Thread::sleep)
-                .run();
+        var search = new ClusterSearch(
+                initialConfig, given, restoreOptions.isRequested(), Uuid.randomUuid(), clock, Thread::sleep);
+        var join = search.run();
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
                 ConfigValues.of(initialConfig.layers().startup()),
@@ -206,7 +206,7 @@ final class NodeStartup {
         var disk = new LocalDisk();
         var credentials = NodeCredentials.loadOrCreate(initialConfig, join, disk, clock);
         var identity = credentials.identity();
-        var config = initialConfig.withNodeId(identity.nodeId());
+        var config = search.config().withNodeId(identity.nodeId());
         MonitoringServerStartup.startExport(config, metrics, identity.clusterId())
                 .ifPresent(resources::push);
         var ownCertificate = resolvedListeners.needOwnCertificate()
@@ -277,6 +277,7 @@ final class NodeStartup {
                 recovered::isDone);
         resources.push(registration::fence);
         local.files().markRegistered(logDirectories);
+        registration.applyMinInSync(config, local.credentials());
         LogDirUsage.warnOfMissingDisks(logDirectories, quorum.image());
         registration.checkReplicas(recoveryFiles, logDirectories);
         if (config.values().get(OutageSettings.RESTORED)) registration.reportRestore(clock.wallMs());

@@ -143,6 +143,17 @@ public final class NodeRegistration {
         }
     }
 
+    /// Gives a new cluster the [ConfiguredMinInSync], or warns that an existing cluster has another value.
+    public void applyMinInSync(NodeConfig config, NodeCredentials credentials)
+            throws StartupException, InterruptedException {
+        var configured = ConfiguredMinInSync.of(config.layers().startup()).orElse(null);
+        if (configured == null) return;
+        boolean isFirstStart = !(credentials.origin() instanceof NodeCredentials.Origin.Stored);
+        var adoption = configured.adoption(quorum.image(), isFirstStart);
+        if (adoption.isPresent()) submitReport(adoption.get());
+        configured.explainDifference(quorum.image()).ifPresent(LOG::warn);
+    }
+
     /// Runs the [StartSteps]. Returns when the logs may be opened.
     public void checkReplicas(RecoveryFiles files, LogDirectories directories)
             throws StartupException, InterruptedException {

@@ -88,6 +88,11 @@ class ContainerPeersTest {
                 container.settings("KAFKA_LISTENERS=PLAINTEXT://:9093").get("cluster.listen"));
     }
 
+    @Test
+    void theDefaultOfMinInSyncReplicasReachesTheNode() throws Exception {
+        assertEquals("2", container.settings("KAFKA_MIN_INSYNC_REPLICAS=2").get("min.insync.replicas"));
+    }
+
     /// The first listed node, unless it is this node.
     private Optional<HostPort> member(String... variables) throws StartupException {
         var peers = container.setup(variables).joinOptions().peers();
