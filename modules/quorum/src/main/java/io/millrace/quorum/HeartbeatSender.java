@@ -21,6 +21,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Sends heartbeats to the controller, at once when the log directory changes between writable and not, and
 /// tracks by the responses when the quorum was last known to work. Runs on the quorum loop, except
@@ -238,20 +239,22 @@ final class HeartbeatSender {
             case UNKNOWN ->
                 onRemoved(
                         sent,
+                        Level.WARN,
                         "this node, %d, was removed from the cluster; with an empty data directory it can join again"
                                 .formatted(sent.node()));
             case REPLACED ->
                 onRemoved(
                         sent,
+                        Level.ERROR,
                         "another process runs as node %d now; was its data directory copied?".formatted(sent.node()));
             case NOT_LEADING -> {}
         }
     }
 
     /// Only if the metadata confirms it: a controller with an older disk has forgotten the registration.
-    private void onRemoved(HeartbeatRequest sent, String why) {
+    private void onRemoved(HeartbeatRequest sent, Level level, String why) {
         if (metadataCache.newest().hasIncarnation(sent.node(), sent.incarnation())) return;
-        if (removed.complete(why)) LOG.error("{}", why);
+        if (removed.complete(why)) LOG.atLevel(level).log("{}", why);
         isClosed = true;
     }
 }

@@ -272,7 +272,8 @@ public final class PartitionReader {
     }
 
     private Errors checkReader(ReadContext reader) {
-        if (partition.isOffline()) return Errors.KAFKA_STORAGE_ERROR;
+        if (partition.isOffline())
+            return partition.failure() == null ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.KAFKA_STORAGE_ERROR;
         var leadership = partition.leadership();
         return switch (reader) {
             case ReadContext.Consumer _ when partition.isCutOff() -> Errors.NOT_LEADER_OR_FOLLOWER;

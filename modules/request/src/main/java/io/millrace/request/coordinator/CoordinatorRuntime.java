@@ -47,9 +47,14 @@ public final class CoordinatorRuntime<M extends StateMachine<C, R, A>, C, R, A> 
     /// The coordinators by loop index and partition. Each map is only accessed on its loop.
     private final List<Map<PartitionId, CoordinatorShard<M, C, R, A>>> coordinatorsByLoop = new ArrayList<>();
 
+    /// By loop index, and only accessed on that loop. Images still arrive while the node shuts down, and they
+    /// name it as the leader of the partitions that no other node could take.
+    private final boolean[] isClosed;
+
     public CoordinatorRuntime(CoordinatorKind<M, C, R, A> kind, ShardContext context, Shards shards) {
         this.kind = kind;
         this.shards = shards;
+        this.isClosed = new boolean[shards.all().size()];
         this.nodeId = context.nodeId();
         var coldReads = new ColdReads(FileTaskRunner.of(context));
         var memory = new CoordinatorMemory<>(kind.budgets(), context.metrics());
@@ -62,6 +67,7 @@ public final class CoordinatorRuntime<M extends StateMachine<C, R, A>, C, R, A> 
     /// that it does not lead any more. Must be called on the shard's loop, after the shard has applied a new
     /// cluster image.
     public void onMetadataUpdate(Shard shard) {
+        if (isClosed[shard.loop().index()]) return;
         var coordinators = coordinatorsById(shard);
         for (var id : List.copyOf(coordinators.keySet())) {
             var coordinator = coordinators.get(id);
@@ -85,6 +91,7 @@ public final class CoordinatorRuntime<M extends StateMachine<C, R, A>, C, R, A> 
 
     /// Closes all coordinators of this shard, because the node shuts down. Must be called on the shard's loop.
     public void close(Shard shard) {
+        isClosed[shard.loop().index()] = true;
         var coordinators = coordinatorsById(shard);
         coordinators.values().forEach(coordinator -> coordinator.close(Errors.NOT_COORDINATOR));
         coordinators.clear();

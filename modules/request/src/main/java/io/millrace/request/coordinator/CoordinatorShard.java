@@ -118,7 +118,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
                     coordinator.replay(partition, partition.logStartOffset());
                 }
                 case Shard.LookupResult.Unavailable(var code) ->
-                    coordinator.onLoadFailed("the partition is not available: " + code);
+                    coordinator.onLoadRefused("the partition is not available", code);
             }
         });
         return coordinator;
@@ -229,6 +229,12 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         host.close(code);
     }
 
+    /// A partition may move to another node or disk during the load, which then begins again there.
+    private void onLoadRefused(String step, Errors code) {
+        if (isClosed || code == Errors.NOT_LEADER_OR_FOLLOWER) closeFailed();
+        else onLoadFailed(step + ": " + code);
+    }
+
     private void onLoadFailed(String reason) {
         LOG.error("the coordinator on partition {}-{} could not be loaded: {}", kind.topic(), index, reason);
         closeFailed();
@@ -244,8 +250,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
     private void replay(Partition partition, long offset) {
         if (isClosed) return;
         switch (partition.read(new ReadContext.Local(), offset, REPLAY_STEP_BYTES, true)) {
-            case ReadResult.Refused refused ->
-                onLoadFailed("reading at offset %d: %s".formatted(offset, refused.code()));
+            case ReadResult.Refused refused -> onLoadRefused("reading at offset " + offset, refused.code());
             case ReadResult.Diverged diverged -> onLoadFailed("reading at offset %d: %s".formatted(offset, diverged));
             case ReadResult.Records records -> replay(partition, offset, records);
             case ReadResult.Load load -> loadChunk(partition, offset, load);
@@ -259,8 +264,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
             switch (outcome) {
                 case LoadOutcome.Loaded() -> replay(partition, offset);
                 case LoadOutcome.Later() -> shard.loop().schedule(RETRY_DELAY_NS, () -> replay(partition, offset));
-                case LoadOutcome.Failed(var refusal) ->
-                    onLoadFailed("reading at offset %d: %s".formatted(offset, refusal.code()));
+                case LoadOutcome.Failed(var refusal) -> onLoadRefused("reading at offset " + offset, refusal.code());
             }
         });
     }

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,5 +94,26 @@ class CoordinatorShardTest {
         assertEquals("NOT_COORDINATOR", addWords(List.of("best")));
         fixture.advanceTime(10_000);
         assertEquals("2", addWords(List.of("best")));
+    }
+
+    @Test
+    void anImageLoadsNoCoordinatorOnANodeThatShutsDown() {
+        var shard = fixture.shard(0);
+        coordinators.close(shard);
+        shard.stop();
+
+        coordinators.onMetadataUpdate(shard);
+
+        assertEquals(0, coordinators.coordinatorsOn(shard).size());
+    }
+
+    @Test
+    void aPartitionThatClosesDuringAReplayReportsNoStorageError() {
+        var partition = Objects.requireNonNull(fixture.shard(0).partitionIfOpen(OFFSETS, 0));
+        fixture.shard(0).stop();
+
+        var read = partition.read(new ReadContext.Local(), 0, 1, true);
+
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, assertInstanceOf(ReadResult.Refused.class, read).code());
     }
 }
