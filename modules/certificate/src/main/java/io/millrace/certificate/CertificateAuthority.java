@@ -41,7 +41,7 @@ public final class CertificateAuthority {
     /// The value for certificates that do not expire (RFC 5280, section 4.1.2.5).
     private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
     /// Certificates are valid from some time before they are issued, because the clock of a peer may be slow.
-    private static final Duration CLOCK_DIFFERENCE = Duration.ofDays(1);
+    public static final Duration CLOCK_DIFFERENCE = Duration.ofDays(1);
 
     private static final String SUBJECT_KEY_ID = "2.5.29.14";
     private static final String KEY_USAGE = "2.5.29.15";
@@ -173,6 +173,11 @@ public final class CertificateAuthority {
     /// @param now      the wall clock
     /// @param validity for how long it can be used
     public CertifiedKey issue(CertificateSubject subject, Instant now, Duration validity) {
+        return issue(subject, now.minus(CLOCK_DIFFERENCE), now.plus(validity));
+    }
+
+    /// The same for exactly this period.
+    public CertifiedKey issue(CertificateSubject subject, Instant start, Instant end) {
         try {
             var keys = generateKeys();
             var issued = new UnsignedCertificate(
@@ -180,8 +185,8 @@ public final class CertificateAuthority {
                             subject.name(),
                             keys.getPublic(),
                             new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS),
-                            now.minus(CLOCK_DIFFERENCE),
-                            now.plus(validity),
+                            start,
+                            end,
                             extensions(subject, keys.getPublic()))
                     .sign(own().key());
             return new CertifiedKey(keys.getPrivate(), List.of(issued, certificate()));

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,9 +43,9 @@ public final class OwnCertificate {
 
     private static final String FILE_NAME = "server.pem";
     private static final String COMMON_NAME = "millrace";
-    private static final Duration VALIDITY = Duration.ofDays(365);
-    private static final Duration MIN_REMAINING = Duration.ofDays(120);
-    private static final Duration CHECK_INTERVAL = Duration.ofHours(12);
+    private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration FILE_CHECK_INTERVAL = Duration.ofHours(12);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
     private final Path file;
     private final CertificateAuthority authority;
@@ -56,6 +57,12 @@ public final class OwnCertificate {
     private final boolean isOnAllAddresses;
 
     private final Clock clock;
+
+    /// Of the file; null after a failed renewal. This and the next field are guarded by this object: the main thread
+    /// and the thread that renews the certificate share them.
+    private @Nullable ValidityPeriod period;
+
+    private long lastAttemptNs;
 
     private OwnCertificate(NodeConfig config, CertificateAuthority authority, Clock clock) throws StartupException {
         this.file = file(config.dataDir());
@@ -82,7 +89,7 @@ public final class OwnCertificate {
     public static OwnCertificate issue(NodeConfig config, ClusterKey key, Clock clock) throws StartupException {
         var certificate = new OwnCertificate(config, CertificateAuthority.ofCluster(key.token()), clock);
         try {
-            certificate.renew();
+            certificate.renew(false);
             return certificate;
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.dataDir(), e);
@@ -102,35 +109,46 @@ public final class OwnCertificate {
     }
 
     private void scheduleRenewal(Loop loop, Executor files) {
-        loop.schedule(CHECK_INTERVAL.toNanos(), () -> {
-            files.execute(() -> {
-                try {
-                    renew();
-                } catch (IOException e) {
-                    LOG.error("the certificate {} cannot be renewed; this is tried again", file, e);
-                }
-            });
+        loop.schedule(CLOCK_CHECK_INTERVAL.toNanos(), () -> {
+            files.execute(this::check);
             scheduleRenewal(loop, files);
         });
     }
 
-    private void renew() throws IOException {
+    /// Renews the certificate if that is due, as after a correction of the clock.
+    synchronized void check() {
+        long elapsedNs = clock.monotonicNs() - lastAttemptNs;
+        boolean isRegular = elapsedNs >= FILE_CHECK_INTERVAL.toNanos();
+        boolean isDue = period == null
+                ? elapsedNs >= RETRY_DELAY.toNanos()
+                : !period.next(Instant.ofEpochMilli(clock.wallMs()), false).equals(period);
+        try {
+            if (isRegular || isDue) renew(isRegular);
+        } catch (IOException e) {
+            period = null;
+            LOG.error("the certificate {} cannot be renewed; this is tried again", file, e);
+        }
+    }
+
+    private synchronized void renew(boolean isClockTrusted) throws IOException {
+        lastAttemptNs = clock.monotonicNs();
         var now = Instant.ofEpochMilli(clock.wallMs());
         var existing = existing();
-        if (existing.isPresent() && isUsable(existing.get(), now)) return;
+        var next = existing.map(key -> ValidityPeriod.of(key.certificate()).next(now, isClockTrusted))
+                .orElse(ValidityPeriod.from(now));
+        period = next;
+        if (existing.isPresent() && isUsable(existing.get(), next)) return;
         // a listener that is open accepts a new certificate only if it has the same names
         var subject =
                 existing.map(key -> CertificateSubject.of(key.certificate())).orElseGet(this::newSubject);
         EditableFile.replace(
-                new LocalDisk(), file, authority.issue(subject, now, VALIDITY).toPem());
+                new LocalDisk(), file, authority.issue(subject, next.start(), next.end()).toPem());
         LOG.info("issued the certificate {} for {}", file, String.join(", ", subject.hosts()));
     }
 
-    /// A certificate is not valid yet if the clock was ahead when it was issued. One of an older release comes with
-    /// a certificate of the authority that browsers may refuse.
-    private static boolean isUsable(CertifiedKey key, Instant now) {
-        return !now.isBefore(key.certificate().getNotBefore().toInstant())
-                && key.certificate().getNotAfter().toInstant().isAfter(now.plus(MIN_REMAINING))
+    /// A certificate of an older release comes with a certificate of the authority that browsers may refuse.
+    private static boolean isUsable(CertifiedKey key, ValidityPeriod wanted) {
+        return ValidityPeriod.of(key.certificate()).equals(wanted)
                 && CertificateAuthority.isCurrent(key.chain().getLast());
     }
 

@@ -2,6 +2,7 @@ package io.millrace.node.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.certificate.CertificateSubject;
 import io.millrace.certificate.CertifiedKey;
@@ -13,10 +14,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OwnCertificateTest {
 
@@ -26,12 +30,20 @@ class OwnCertificateTest {
     private Path dir;
 
     private final ClusterKey key = ClusterKey.random(new SecureRandom());
+    private long wallDays;
+    private Duration uptime = Duration.ZERO;
 
     private String issue(ClusterKey key, String host, long afterDays) throws Exception {
         return issue(key, host, "", afterDays);
     }
 
     private String issue(ClusterKey key, String host, String moreHosts, long afterDays) throws Exception {
+        var _ = start(key, host, moreHosts, afterDays);
+        return Files.readString(OwnCertificate.file(dir));
+    }
+
+    private OwnCertificate start(ClusterKey key, String host, String moreHosts, long afterDays) throws Exception {
+        wallDays = afterDays;
         var settings = Map.of(
                 "certificate.hosts",
                 moreHosts,
@@ -46,16 +58,15 @@ class OwnCertificateTest {
         var clock = new Clock() {
             @Override
             public long monotonicNs() {
-                return 0;
+                return uptime.toNanos();
             }
 
             @Override
             public long wallMs() {
-                return START_MS + Duration.ofDays(afterDays).toMillis();
+                return START_MS + Duration.ofDays(wallDays).toMillis();
             }
         };
-        var _ = OwnCertificate.issue(NodeConfig.of(settings), key, clock);
-        return Files.readString(OwnCertificate.file(dir));
+        return OwnCertificate.issue(NodeConfig.of(settings), key, clock);
     }
 
     @Test
@@ -94,6 +105,56 @@ class OwnCertificateTest {
     @Test
     void oneThatWasIssuedWhileTheClockWasAheadIsReplaced() throws Exception {
         assertNotEquals(issue(key, "10.0.0.1", 400), issue(key, "10.0.0.1", 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-20_000, -730, -30, 300, 14_600})
+    void itStaysValidForClientsAfterAStartWithAWrongClock(int days) throws Exception {
+        issue(key, "10.0.0.1", 0);
+
+        issue(key, "10.0.0.1", days);
+
+        assertValidOn(0);
+        assertValidOn(360);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-20_000, -730, 30, 14_600})
+    void aFirstCertificateHealsWhenTheClockIsCorrected(int days) throws Exception {
+        var certificate = start(key, "10.0.0.1", "", days);
+
+        wallDays = 0;
+        certificate.check();
+        assertValidOn(0);
+
+        uptime = Duration.ofHours(12);
+        certificate.check();
+        assertValidOn(0);
+        assertShortEnoughForApple();
+    }
+
+    @Test
+    void renewalsDoNotAddUp() throws Exception {
+        for (int day = 0; day <= 1_000; day += 250) issue(key, "10.0.0.1", day);
+
+        assertShortEnoughForApple();
+    }
+
+    private void assertShortEnoughForApple() throws Exception {
+        var period = periods().getFirst();
+        assertTrue(Duration.between(period.start(), period.end()).toDays() <= 825, period::toString);
+    }
+
+    private void assertValidOn(int day) throws Exception {
+        var time = Instant.ofEpochMilli(START_MS).plus(Duration.ofDays(day));
+        for (var period : periods())
+            assertTrue(period.start().isBefore(time) && period.end().isAfter(time), period::toString);
+    }
+
+    /// Of the certificate and of its authority.
+    private List<ValidityPeriod> periods() throws Exception {
+        var chain = CertifiedKey.parse(Files.readString(OwnCertificate.file(dir))).chain();
+        return chain.stream().map(ValidityPeriod::of).toList();
     }
 
     @Test
