@@ -12,6 +12,13 @@ class SkippedTermsTest {
     private static final long NOW_MS = 1_800_000_000_000L;
 
     @Test
+    void termsFollowTheClockAgainAfterItWasFortyYearsAhead() {
+        long wrong = SkippedTerms.after(5, NOW_MS + 40 * 365 * 86_400_000L);
+
+        assertEquals(SkippedTerms.after(5, NOW_MS), SkippedTerms.after(wrong, NOW_MS));
+    }
+
+    @Test
     void twoMajoritiesThatSkipFromOneTermGetDifferentTerms() {
         assertEquals(SkippedTerms.after(5, NOW_MS) + 30, SkippedTerms.after(5, NOW_MS + 30_000));
     }

@@ -30,9 +30,12 @@ public final class SkippedEpochs {
 
     private SkippedEpochs() {}
 
-    /// A counter that does not go back when a disk does.
+    /// A counter that does not go back when a disk does. A clock beyond its range is taken for wrong: at its limit,
+    /// the counter would never tell two skips apart again.
     public static int clockSeconds(long wallMs) {
-        return Math.clamp((wallMs - Forks.ORIGIN_MS) / 1_000, 0, MAX_CLOCK_SECONDS);
+        long elapsedMs = wallMs - Forks.ORIGIN_MS;
+        if (elapsedMs / 1_000 > MAX_CLOCK_SECONDS) return Forks.gapForImplausibleTime(elapsedMs);
+        return Math.clamp(elapsedMs / 1_000, 0, MAX_CLOCK_SECONDS);
     }
 
     static PartitionState skip(PartitionState state, int minEpoch) {

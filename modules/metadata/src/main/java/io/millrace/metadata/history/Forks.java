@@ -27,6 +27,12 @@ public final class Forks {
     /// If the clock has gone back, the id of the fork chooses a gap of once to twice this size.
     private static final int GAP_WITHOUT_CLOCK = 10_000;
 
+    /// Five years. At the full rate, four years reach the limit of a gap, which then no longer orders forks.
+    private static final long MAX_PLAUSIBLE_MS = 5 * 365 * 86_400_000L;
+
+    private static final int IMPLAUSIBLE_MS_PER_EPOCH = 600_000;
+    private static final int MAX_IMPLAUSIBLE_GAP = 10_000_000;
+
     private Forks() {}
 
     /// The first fork of a cluster. It keeps what the guesses say about the time before.
@@ -45,14 +51,12 @@ public final class Forks {
     public static List<MetadataRecord> afterOutage(ClusterImage image, Cause cause, long random, long nowMs) {
         var last = RecordedHistory.lastFork(image).skip();
         int base = last.minEpoch();
-        long wanted = nowMs >= last.wallMs()
-                ? nowMs / MS_PER_EPOCH - last.wallMs() / MS_PER_EPOCH
-                : GAP_WITHOUT_CLOCK + Math.floorMod(random, GAP_WITHOUT_CLOCK);
+        long wanted = gapBetween(last.wallMs(), nowMs, random);
         // the logs of absent nodes depend on this skip, so it does not rely on the clock alone
         if (cause.isLossy())
             wanted += EpochGaps.PARTIAL_START
                     + Math.clamp((long) highestEpoch(image) - base, 0, Fork.Skip.ORDINARY_EPOCHS);
-        // a clock that is wrong by decades leaves epochs for later forks
+        // every fork leaves epochs for later forks
         int gap = Math.clamp((Fork.Skip.MAX_EPOCH - base) / 4, 0, Math.clamp(wanted, 0, Integer.MAX_VALUE));
         long idGap = (long) gap * PRODUCER_IDS_PER_EPOCH;
         long firstId = last.firstProducerId() + idGap;
@@ -65,6 +69,17 @@ public final class Forks {
         records.add(new ProducerIdsAllocated(ProducerIdsAllocated.NO_NODE, firstId));
         records.add(child(image, random, cause, new Fork.Skip(wallMs, base, gap, firstId)));
         return records;
+    }
+
+    private static long gapBetween(long lastMs, long nowMs, long random) {
+        if (nowMs < lastMs) return GAP_WITHOUT_CLOCK + Math.floorMod(random, GAP_WITHOUT_CLOCK);
+        if (nowMs - lastMs > MAX_PLAUSIBLE_MS) return gapForImplausibleTime(nowMs - lastMs);
+        return nowMs / MS_PER_EPOCH - lastMs / MS_PER_EPOCH;
+    }
+
+    /// How far to skip for a time so long that the clock is probably wrong. The gap still grows with the time.
+    public static int gapForImplausibleTime(long elapsedMs) {
+        return Math.clamp(elapsedMs / IMPLAUSIBLE_MS_PER_EPOCH, 0, MAX_IMPLAUSIBLE_GAP);
     }
 
     /// Adds the fork to the metadata of a restore or a recovery, unless its feature level has no forks. The time since

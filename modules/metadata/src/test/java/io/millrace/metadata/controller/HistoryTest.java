@@ -11,6 +11,7 @@ import io.millrace.metadata.history.History;
 import io.millrace.metadata.history.History.Ancestry;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Fork;
 import io.millrace.metadata.image.Fork.Cause;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.Topic;
@@ -84,6 +85,21 @@ class HistoryTest {
 
         assertTrue(epoch(start(cluster.image(), Cause.RESTART, 15))
                 > epoch(start(cluster.image(), Cause.PARTIAL_START, 1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 40, 100})
+    void aClockThatIsManyYearsAheadUsesFewEpochsAndStillOrdersForks(int years) {
+        long minute = years * 365L * 24 * 60;
+        var wrong = start(snapshot, Cause.RESTART, minute);
+        var corrected = start(wrong, Cause.RESTART, 1);
+
+        assertTrue(epoch(corrected) < Fork.Skip.MAX_EPOCH / 100);
+        assertTrue(epoch(corrected) > epoch(wrong));
+        assertTrue(epoch(wrong) > epoch(start(snapshot, Cause.RESTART, 24 * 60)));
+        assertTrue(epoch(start(snapshot, Cause.RESTART, minute + 10)) > epoch(wrong));
+        long skippedIds = History.of(corrected).firstProducerId() - History.of(snapshot).firstProducerId();
+        assertTrue(skippedIds < 1L << 36, "the ids stay in the range of the cluster");
     }
 
     @Test
