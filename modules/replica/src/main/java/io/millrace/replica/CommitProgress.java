@@ -41,7 +41,7 @@ final class CommitProgress {
         var leader = role.leaderState();
         var follower = role.followerState();
         if (leader != null) {
-            if (role.leadership().isUnconfirmed()) return;
+            if (role.leadership().isUnconfirmed() || leader.isHandingOver()) return;
             if (leader.hasFollowers() && !replication.mayAcknowledge(partition)) return;
             long committedEnd = leader.committedEnd(durableEnd);
             // what earlier leaders have uploaded is committed, however few replicas are in sync now
@@ -54,6 +54,12 @@ final class CommitProgress {
             highWatermark.raise(durableEnd, follower.visibleEnd());
         }
         fetchWaiters.notifyStable(lastStableOffset());
+    }
+
+    /// Suspends or resumes the commits of a leader, see [LeaderState#isHandingOver].
+    void checkHandover() {
+        var leader = role.leaderState();
+        if (leader != null && leader.updateHandover(replication.image(), replication.runningNs())) advance();
     }
 
     long highWatermark() {

@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Handover;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
@@ -38,6 +39,11 @@ final class LeaderState {
     /// names.
     private @Nullable IsrChange requestedChange;
 
+    /// When the current [Handover] times out; null without a handover.
+    private @Nullable Long handoverDeadlineNs;
+
+    private boolean isHandingOver;
+
     /// @param logEnd the log end offset: this leader's own records start there
     LeaderState(PartitionId id, PartitionLeadership leadership, long logEnd, long nowNs) {
         this.id = id;
@@ -66,6 +72,20 @@ final class LeaderState {
 
     private boolean isInSync(ReplicaProgress follower) {
         return leadership.state().inSync().contains(follower.node());
+    }
+
+    /// Begins or ends a [Handover], and returns whether it has just ended.
+    boolean updateHandover(ClusterImage image, long nowNs) {
+        if (!Handover.awaitsDemotedFollower(image, leadership.state())) handoverDeadlineNs = null;
+        else if (handoverDeadlineNs == null) handoverDeadlineNs = nowNs + Handover.TIMEOUT.toNanos();
+        boolean wasHandingOver = isHandingOver;
+        isHandingOver = handoverDeadlineNs != null && nowNs < handoverDeadlineNs;
+        return wasHandingOver && !isHandingOver;
+    }
+
+    /// Meanwhile nothing is acknowledged: a slow follower never reaches a high watermark that keeps advancing.
+    boolean isHandingOver() {
+        return isHandingOver;
     }
 
     boolean hasFollowers() {

@@ -401,6 +401,7 @@ final class ShardReplication {
 
     private void check(Partition partition, long nowNs, boolean isCheckpointDue) {
         partition.commitProgress().expireAppends(nowNs);
+        partition.commitProgress().checkHandover();
         if (isCheckpointDue) partition.commitProgress().checkpoint();
         // a new partition with one replica that is confirmed now; this is its last check
         if (partition.leadership().isSingleReplica()) replicatedPartitions.remove(partition);

@@ -10,6 +10,7 @@ import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
 import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Demotion;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -123,6 +124,21 @@ class LeaderTest extends ReplicationTest {
         assertInstanceOf(AppendResult.Appended.class, waiting.value());
         assertEquals(3, partition.highWatermark());
         assertNull(peers.requestedIsr());
+    }
+
+    @Test
+    void aLeaderThatHasResignedAcknowledgesNothingUntilItGivesUpOnADemotedSuccessor() {
+        changeState(List.of(1), List.of());
+        fixture.change(new NodeRegistered(node(1, NodeState.RESIGNED)));
+        fixture.change(new NodeRegistered(node(2, NodeState.RESIGNED).withDemotion(new Demotion("it is slow", 1, 0))));
+        pass(500);
+
+        var waiting = send(fixture.batch(), new AppendOptions((short) 1, 60_000));
+        pass(9_000);
+        assertFalse(waiting.isDone());
+
+        pass(1_500);
+        assertInstanceOf(AppendResult.Appended.class, waiting.value());
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.apache.kafka.common.Uuid;
 /// [ReplicaComparison].
 ///
 /// Invariant: the leader is live and in sync, and no replica in sync has a better [NodeFitness].
-/// Among equals, the current leader stays.
+/// A demoted node is better than a node that has resigned. Among equals, the current leader stays.
 ///
 /// Invariant: a demoted follower is in sync only where the ISR would be too small without it.
 ///
@@ -263,7 +263,9 @@ final class LeaderAndIsrRules {
                 replicas.move());
         int minInSync = MinInSyncReplicas.of(image, topic.name(), next);
         for (int id : inSync) {
-            if (id == leader || !eligibility.isDemoted(id)) continue;
+            // a leader that gives way to a demoted node has resigned, so commits should not wait for it either
+            boolean hasResigned = id == state.leader() && eligibility.isDemoted(leader);
+            if (id == leader || !(hasResigned || eligibility.isDemoted(id))) continue;
             var others = inSync.stream().filter(other -> other != id).toList();
             if (MinInSyncReplicas.isMetBy(image, others, minInSync))
                 return withLeaderAndIsr(topic, state, replicas, others, complete);

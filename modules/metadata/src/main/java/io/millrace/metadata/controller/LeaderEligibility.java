@@ -40,6 +40,8 @@ final class LeaderEligibility {
         int best = PartitionState.NO_LEADER;
         for (int id : ids) {
             int order = fitness(id).compareTo(fitness(best));
+            // a demoted node still takes writes, unlike a node that stops or whose disk is full
+            if (order == 0 && isLive(id)) order = Boolean.compare(isDemoted(best), isDemoted(id));
             if (order < 0 || (order == 0 && id == current && isLive(id))) best = id;
         }
         return best;

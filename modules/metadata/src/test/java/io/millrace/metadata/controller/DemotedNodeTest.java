@@ -1,11 +1,13 @@
 package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Demotion;
+import io.millrace.metadata.image.Handover;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.Node;
@@ -60,6 +62,47 @@ class DemotedNodeTest {
         cluster.changeIsr("pair", 1, 2);
         cluster.fence(2);
         assertState("pair", 1, List.of(1));
+    }
+
+    @Test
+    void itTakesOverFromALeaderWhoseDiskIsFull() {
+        cluster.create("pair", 1, 2);
+        demote(1);
+
+        cluster.execute(new NodeCommand.ResignNode(2, cluster.incarnation(2), false));
+        cluster.changeIsr("pair", 1, 2);
+
+        assertState("pair", 1, List.of(1));
+    }
+
+    @Test
+    void aDrainedLeaderHandsOverToItOnlyWhenItStops() {
+        cluster.create("pair", 1, 2);
+        demote(1);
+        cluster.set(ConfigResource.broker(2), "leadership.allowed", "false");
+        var handover = Handover.from(2, cluster.image());
+        assertState("pair", 2, List.of(2));
+        assertFalse(handover.isPending(cluster.image()));
+
+        cluster.execute(new NodeCommand.ResignNode(2, cluster.incarnation(2), true));
+        assertTrue(handover.isPending(cluster.image()));
+
+        cluster.execute(new NodeCommand.ReinstateNode(1, cluster.incarnation(1)));
+        assertTrue(handover.isPending(cluster.image()));
+        cluster.fence(1);
+        assertFalse(handover.isPending(cluster.image()));
+    }
+
+    @Test
+    void aLeaderThatIsEmptiedKeepsAPartitionUntilTheDemotedReplicaIsInSync() {
+        cluster.create("pair", 1, 2);
+        demote(1);
+
+        var move = new ReplicaCommand.Reassignment(new TopicPartitionRef("pair", 0), List.of(1));
+        cluster.execute(new ReplicaCommand.ReassignPartitions(List.of(move), true));
+
+        assertTrue(cluster.state("pair").isReassigning());
+        assertState("pair", 2, List.of(2));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Handover;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -186,7 +187,12 @@ public final class NodeRegistration {
         if (isAlone()) return;
         quorum.peers().markNotReady();
         try {
-            var response = submit(new ResignNode(nodeId, incarnation, true), CONTROLLED_SHUTDOWN_TIMEOUT);
+            var handover = Handover.from(nodeId, quorum.image());
+            var resignation = new ResignNode(nodeId, incarnation, true);
+            var response = submit(resignation, CONTROLLED_SHUTDOWN_TIMEOUT);
+            // the second response counts the partitions that are left after the wait
+            if (handover.isPending(quorum.image()) && awaitHandover(handover))
+                response = submit(resignation, FENCE_TIMEOUT);
             LOG.info("{}", describeShutdown(response));
             Thread.sleep(REDIRECT_PERIOD);
         } catch (StartupException e) {
@@ -194,6 +200,17 @@ public final class NodeRegistration {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Returns false after the timeout.
+    private boolean awaitHandover(Handover handover) throws InterruptedException {
+        LOG.info("waiting for demoted nodes to catch up, since no other node can take over some partitions");
+        long deadlineNs = System.nanoTime() + Handover.TIMEOUT.toNanos();
+        while (handover.isPending(quorum.image())) {
+            if (System.nanoTime() - deadlineNs >= 0) return false;
+            Thread.sleep(RETRY_DELAY);
+        }
+        return true;
     }
 
     private static String describeShutdown(ControllerResponse response) {

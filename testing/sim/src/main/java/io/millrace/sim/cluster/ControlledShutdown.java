@@ -3,6 +3,7 @@ package io.millrace.sim.cluster;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.image.Handover;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
 import io.millrace.sim.SimCrash;
@@ -17,6 +18,7 @@ final class ControlledShutdown {
 
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration MAIN_THREAD_DELAY = Duration.ofMillis(1);
 
     private final ClusterNode.RunningProcess runningProcess;
@@ -34,18 +36,28 @@ final class ControlledShutdown {
     void start() {
         mainLoop.execute(() -> {
             boolean isAlone =
-                    runningProcess.image().nodes().stream().noneMatch(other -> other.isActive() && other.id() != node);
+                    runningProcess.image().nodes().stream().noneMatch(other -> other.isServing() && other.id() != node);
             if (isAlone) {
                 stopListening();
                 closePartitions(() -> fenceNode(this::closeQuorum));
                 return;
             }
             runningProcess.quorum().peers().markNotReady();
-            sendCommand(new ResignNode(node, runningProcess.incarnation(), true), HANDOVER_TIMEOUT, () -> {
-                stopListening();
-                fenceNode(() -> closePartitions(this::closeQuorum));
-            });
+            var handover = Handover.from(node, runningProcess.image());
+            sendCommand(
+                    new ResignNode(node, runningProcess.incarnation(), true),
+                    HANDOVER_TIMEOUT,
+                    () -> stopAfter(handover, Handover.TIMEOUT));
         });
+    }
+
+    private void stopAfter(Handover handover, Duration timeout) {
+        if (timeout.isPositive() && handover.isPending(runningProcess.image())) {
+            mainLoop.schedule(POLL_INTERVAL.toNanos(), () -> stopAfter(handover, timeout.minus(POLL_INTERVAL)));
+            return;
+        }
+        stopListening();
+        fenceNode(() -> closePartitions(this::closeQuorum));
     }
 
     /// Sends a command to the controller. Continues with its response, or after the timeout.
