@@ -56,7 +56,7 @@ tests:
           - exp_labels: {severity: warning, node_id: "3", evidence: nodes 1 and 2 cannot reach it}
             exp_annotations:
               summary: "node 3 is demoted: nodes 1 and 2 cannot reach it"
-              action: "Check its disk and its network; it returns by itself when it has been healthy for its probation."
+              action: "Check its disk, network and clock; it returns by itself once it is healthy for its probation."
 
   - name: MillraceUnderReplicated
     interval: 1m

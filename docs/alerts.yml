@@ -44,7 +44,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "node {{ $labels.node_id }} is demoted: {{ $labels.evidence }}"
-          action: "Check its disk and its network; it returns by itself when it has been healthy for its probation."
+          action: "Check its disk, network and clock; it returns by itself once it is healthy for its probation."
 
       - alert: MillraceUnderReplicated
         expr: sum(millrace_partitions_under_replicated{job="millrace"}) > 0

@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.config.DemotionSettings;
+import io.millrace.metadata.health.ClockSkew;
 import io.millrace.metadata.health.DemotionPlanner;
 import io.millrace.metadata.health.HealthReport;
 import io.millrace.metadata.health.Observations;
@@ -15,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,6 +35,12 @@ public final class HealthMonitor {
     private static final long ROUND_MS = LongestWaits.SAMPLE_INTERVAL.toMillis();
     private static final long COLD_MS = 30_000;
 
+    /// A round that begins so much too late is a sign of overload.
+    private static final long LATE_ROUND_MS = 100;
+
+    /// For so many rounds after a sign of overload, this node reports that it is busy.
+    private static final int BUSY_ROUNDS = 20;
+
     /// A complaint takes this long to arise. The rest of a session timeout confirms it.
     private static final Duration DETECTION_TIME = Duration.ofMillis(1_750);
 
@@ -48,11 +55,15 @@ public final class HealthMonitor {
     private final Consumer<Map<Integer, String>> planListener;
     private long servingMs;
     private long excludedMs;
+    private long lateFromMs = Long.MAX_VALUE;
+    private int busyRounds;
     private boolean isClosed;
 
     /// Read by the event loops that answer probes.
-    private volatile HealthReport report = new HealthReport(
-            HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), List.of(), List.of(), new TreeMap<>());
+    private volatile HealthReport report = HealthReport.NONE;
+
+    /// By node id. Read by all event loops.
+    private volatile Map<Integer, ClockSkew> clockSkews = Map.of();
 
     /// Read by all event loops, and by the threads of health checks.
     private volatile boolean isCutOff;
@@ -89,6 +100,7 @@ public final class HealthMonitor {
         long nowMs = nowMs();
         if (heartbeats.isReady()) servingMs += ROUND_MS;
         waits.sample(health.diskWaits().get(), nowMs);
+        updateBusy(nowMs);
         report = new HealthReport(
                 phase(),
                 heartbeats.hadQuorumContactWithin(Quorum.CONTACT_TIMEOUT, Long.MAX_VALUE),
@@ -97,7 +109,9 @@ public final class HealthMonitor {
                 probes.unreachable(),
                 probes.erratic(),
                 observations.strandedNodes(context.nodeId(), quorum.peers().controllerId(), nowMs),
-                waits.followers(probes, nowMs));
+                waits.followers(probes, nowMs),
+                busyRounds > 0,
+                quorum.clock().wallMs());
         observations.onReport(context.nodeId(), report, nowMs);
         probes.sendRound(
                 isEnabled ? peersToProbe(image) : new TreeSet<>(),
@@ -109,6 +123,15 @@ public final class HealthMonitor {
                         ? planner.plan(
                                 image, quorum.peers().controllerId(), settings.get(DemotionSettings.PROBATION), nowMs)
                         : Map.of());
+        clockSkews = isEnabled ? observations.clockSkews(nowMs) : Map.of();
+    }
+
+    /// Soon after a start, late answers point to busy event loops. Later they point to a link that loses packets.
+    private void updateBusy(long nowMs) {
+        boolean hasLateAnswer = probes.pollLateAnswer();
+        if (nowMs >= lateFromMs || (hasLateAnswer && servingMs < COLD_MS)) busyRounds = BUSY_ROUNDS;
+        else if (busyRounds > 0) busyRounds--;
+        lateFromMs = nowMs + ROUND_MS + LATE_ROUND_MS;
     }
 
     private HealthReport.Phase phase() {
@@ -154,6 +177,11 @@ public final class HealthMonitor {
     /// Whether this node has lost contact with the quorum, while other nodes may lead its partitions.
     public boolean isCutOff() {
         return isCutOff;
+    }
+
+    /// Empty if the clock of the node agrees with the others, or is unknown.
+    public Optional<ClockSkew> clockSkew(int node) {
+        return Optional.ofNullable(clockSkews.get(node));
     }
 
     /// Whether this node cannot pass requests on to all leaders, while other nodes can: it is cut off, or it is the

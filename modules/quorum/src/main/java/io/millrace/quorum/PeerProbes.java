@@ -50,7 +50,11 @@ final class PeerProbes {
         int lateRounds;
 
         void checkLate(long nowMs) {
-            if (hasAnswered && nowMs - sentMs >= roundTripMs + LATE_MS) lateRounds |= 1;
+            if (hasAnswered && isLate(nowMs)) lateRounds |= 1;
+        }
+
+        boolean isLate(long nowMs) {
+            return nowMs - sentMs >= roundTripMs + LATE_MS;
         }
     }
 
@@ -59,6 +63,7 @@ final class PeerProbes {
     private final Observations observations;
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private int firstTurn;
+    private boolean hasLateAnswer;
 
     /// @param observations gets the reports in the responses
     PeerProbes(PeerChannels channels, LongSupplier clockMs, Observations observations) {
@@ -100,12 +105,20 @@ final class PeerProbes {
                     long nowMs = clockMs.getAsLong();
                     peer.silentRounds = 0;
                     peer.checkLate(nowMs);
+                    hasLateAnswer |= peer.isLate(nowMs);
                     peer.hasAnswered = true;
                     peer.roundTrips.add(nowMs - peer.sentMs, nowMs);
                     peer.roundTripMs =
                             Objects.requireNonNull(peer.roundTrips.range(nowMs)).lowMs();
                     observations.onReport(node, HealthReport.decode(response.body()), nowMs);
                 });
+    }
+
+    /// Whether an answer has arrived late since the last call. Over a broken link, none arrives at all.
+    boolean pollLateAnswer() {
+        boolean result = hasLateAnswer;
+        hasLateAnswer = false;
+        return result;
     }
 
     List<Integer> unreachable() {

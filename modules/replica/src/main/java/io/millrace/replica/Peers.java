@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.health.ClockSkew;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.rpc.BrokerClient;
@@ -10,6 +11,7 @@ import io.millrace.rpc.ReplicationStream;
 import io.millrace.rpc.RpcChannel;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Access to the controller and the other nodes of the cluster. Any thread.
 public interface Peers {
@@ -40,6 +42,11 @@ public interface Peers {
     /// lead the partitions of `node`, and its replicas serve readers what they have. For this node itself it says
     /// whether there is no quorum for this reason.
     boolean isLost(int node);
+
+    /// Empty if the clock of the node agrees with the others, or is unknown.
+    default Optional<ClockSkew> clockSkew(int node) {
+        return Optional.empty();
+    }
 
     /// Whether this node has been without the quorum for so long that other nodes may lead its partitions. Then it
     /// sends clients elsewhere.

@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.metadata.controller.LogPosition;
+import io.millrace.metadata.health.ClockSkew;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -142,6 +144,11 @@ public final class Shard {
         if (partition.leader() == context.nodeId() && replication().isCutOff(partition))
             return PartitionState.NO_LEADER;
         return lifecycle.replication().servesWithoutQuorum(partition) ? context.nodeId() : partition.leader();
+    }
+
+    /// See [Peers#clockSkew].
+    public Optional<ClockSkew> clockSkew(int node) {
+        return context.peers().clockSkew(node);
     }
 
     /// See [Peers#isCutOff].

@@ -141,6 +141,8 @@ public enum PrivateTag {
 
     /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
     CLUSTER_DELETE(20_049),
+    /// How the clock of a node differs from others, as text. Only in the response to [#WITH_CONTROLLERS].
+    CLOCK_SKEW(20_099),
     /// The evidence against a demoted node, as text. Only in the response to [#WITH_CONTROLLERS].
     DEMOTION(20_090),
     /// Marks the responding node in such a response, if it is cut off from the metadata quorum.

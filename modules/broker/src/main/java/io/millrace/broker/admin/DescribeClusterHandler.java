@@ -74,6 +74,9 @@ public final class DescribeClusterHandler
         if (node.roles() != NodeRoles.COMBINED)
             PrivateTag.ONLY_ROLE.add(node.roles().toString().getBytes(UTF_8), broker);
         if (node.isDemoted()) PrivateTag.DEMOTION.add(node.demotion().evidence().getBytes(UTF_8), broker);
+        context.shard()
+                .clockSkew(node.id())
+                .ifPresent(skew -> PrivateTag.CLOCK_SKEW.add(skew.evidence().getBytes(UTF_8), broker));
         if (node.id() == context.shard().nodeId() && context.shard().isCutOff()) PrivateTag.CUT_OFF.add(broker);
     }
 }

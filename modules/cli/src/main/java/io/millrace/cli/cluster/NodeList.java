@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
             "  cluster, but not reachable from here); fenced (stopped, not reachable for the cluster, or its disk has",
             "  failed). A second word says: cordoned (it gets no new replicas), or emptying (all its replicas move"
                     + " away).",
-            "  A demoted node is slow or unreachable for the others, which work around it until it is healthy again.",
+            "  A demoted node is slow, unreachable or has a wrong clock. The others work around it meanwhile.",
             "VERSION, COMMIT: the build that the node runs; a dash if it does not respond, or you may not ask.",
             "ROLES: broker, controller, or both; only if some node has a single role.",
             "PROBLEM: which disk or address, or why it is demoted; only if there is a problem.",

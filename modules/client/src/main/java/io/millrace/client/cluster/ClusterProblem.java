@@ -108,6 +108,12 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
         SickNodes.demotion(node.node())
                 .ifPresent(detail -> problems.add(new ClusterProblem(
                         Kind.NODE, "node %d is demoted".formatted(node.id()), detail, SickNodes.DEMOTION_ADVICE)));
+        SickNodes.clockSkewBesideDemotion(node.node())
+                .ifPresent(detail -> problems.add(new ClusterProblem(
+                        Kind.NODE,
+                        "the clock of node %d differs".formatted(node.id()),
+                        detail,
+                        SickNodes.CLOCK_ADVICE)));
     }
 
     private static void addDiskOrState(NodeStatus node, List<ClusterProblem> problems) {

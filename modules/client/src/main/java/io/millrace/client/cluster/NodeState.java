@@ -13,7 +13,7 @@ public enum NodeState {
     FULL,
     /// Up, but its disk does not respond, or did not until recently.
     STALLED,
-    /// The other nodes find it slow or unreachable, and work around it. It may not respond to clients.
+    /// The other nodes find it slow, unreachable or its clock wrong, and work around it. It may not respond to clients.
     DEMOTED,
     /// Not fenced by the controller, but does not respond to whoever asks.
     SILENT,

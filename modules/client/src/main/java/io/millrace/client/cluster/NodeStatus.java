@@ -133,6 +133,7 @@ public record NodeStatus(
     public @Nullable String problem() {
         var problems = new ArrayList<>(diskProblems());
         SickNodes.demotion(node).ifPresent(problems::add);
+        SickNodes.clockSkewBesideDemotion(node).ifPresent(problems::add);
         SickNodes.cutOff(node).ifPresent(problems::add);
         silence().ifPresent(problems::add);
         return problems.isEmpty() ? null : String.join("; ", problems);

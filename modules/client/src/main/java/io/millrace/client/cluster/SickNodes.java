@@ -9,7 +9,9 @@ import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClust
 public final class SickNodes {
 
     public static final String DEMOTION_ADVICE =
-            "check its disk and its network; it returns by itself when it has been healthy for its probation";
+            "check its disk, network and clock; it returns by itself when it has been healthy for its probation";
+
+    public static final String CLOCK_ADVICE = "synchronise the clocks of the machines; no node needs a restart";
 
     public static final String CUT_OFF_ADVICE =
             "ask another node, and check the network between the nodes; if no other node runs, see docs/operate/failures.md";
@@ -26,6 +28,17 @@ public final class SickNodes {
         return PrivateTag.DEMOTION
                 .findText(node)
                 .map(evidence -> "node %d is demoted: %s".formatted(node.brokerId(), evidence));
+    }
+
+    /// For example `node 3: its clock is 2h behind most nodes`.
+    public static Optional<String> clockSkew(DescribeClusterBroker node) {
+        return PrivateTag.CLOCK_SKEW.findText(node).map(evidence -> "node %d: %s".formatted(node.brokerId(), evidence));
+    }
+
+    /// The same, unless the [#demotion] says that already.
+    static Optional<String> clockSkewBesideDemotion(DescribeClusterBroker node) {
+        boolean isRepeated = PrivateTag.CLOCK_SKEW.findText(node).equals(PrivateTag.DEMOTION.findText(node));
+        return isRepeated ? Optional.empty() : clockSkew(node);
     }
 
     /// A warning, if the response is from this node, and the node is cut off.

@@ -21,6 +21,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         TOO_FEW_REPLICAS,
         MISSING_RIGHT,
         MISSING_TOPIC,
+        CLOCK_SKEW,
         REFUSED,
         QUOTA,
         NOT_POLLING,

@@ -151,9 +151,12 @@ final class ClientCauses {
         var summary = "A %s request of client %s was refused %s ago with %s: %s"
                 .formatted(error.kind().api(), Phrases.client(client), age, code, message);
         boolean isTooLarge = code == Errors.MESSAGE_TOO_LARGE;
-        var advice = isTooLarge
-                ? "Send smaller records, or raise the limit:"
-                : "Correct the client. This shows all its errors:";
+        var advice = switch (code) {
+            case MESSAGE_TOO_LARGE -> "Send smaller records, or raise the limit:";
+            case INVALID_TIMESTAMP ->
+                "Check the clocks of the nodes, and then the timestamps of the client. This shows all its errors:";
+            default -> "Correct the client. This shows all its errors:";
+        };
         var command = isTooLarge
                 ? "millrace config set max.message.bytes=BYTES --topic "
                         + argument(error.kind().topic())

@@ -145,6 +145,7 @@ public final class Inquiry {
                 topic,
                 conditions(query).flatMap(each -> each.obstacles().stream()).toList()));
         boolean isBlocked = !causes.isEmpty();
+        causes.addAll(nodeCauses.ofClocks(topic));
         var ofWriters = ClientCauses.ofWriters(name, clients(query));
         // a refusal would only repeat the obstacle
         ofWriters.stream()

@@ -2,6 +2,7 @@ package io.millrace.client.why;
 
 import io.millrace.client.cluster.SickNodes;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +26,15 @@ record NodeCauses(Collection<DescribeClusterBroker> nodes) {
                     .ifPresent(demotion -> causes.put(
                             node.brokerId(), cause(Cause.Kind.DEMOTED, demotion, SickNodes.DEMOTION_ADVICE)));
         return causes;
+    }
+
+    /// For the nodes with replicas of the topic.
+    List<Cause> ofClocks(MetadataResponseTopic topic) {
+        return nodes.stream()
+                .filter(node -> hasReplica(topic, node.brokerId()))
+                .flatMap(node -> SickNodes.clockSkew(node).stream())
+                .map(skew -> cause(Cause.Kind.CLOCK_SKEW, skew, SickNodes.CLOCK_ADVICE))
+                .toList();
     }
 
     private static boolean hasReplica(MetadataResponseTopic topic, int node) {

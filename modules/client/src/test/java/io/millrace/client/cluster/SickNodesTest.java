@@ -103,6 +103,19 @@ class SickNodesTest {
     }
 
     @Test
+    void aWrongClockIsNamedOnceWithOrWithoutADemotion() throws Exception {
+        var evidence = "its clock is 2h behind most nodes";
+        PrivateTag.CLOCK_SKEW.add(evidence.getBytes(UTF_8), sick);
+        assertShown(NodeState.UP, "node 3: " + evidence);
+        assertEquals(
+                "node 3: " + evidence,
+                ClusterProblem.causesFirst(NodeStatus.all(kafka), List.of(topic)).getFirst().detail());
+
+        PrivateTag.DEMOTION.add(evidence.getBytes(UTF_8), sick);
+        assertShown(NodeState.DEMOTED, "node 3 is demoted: " + evidence);
+    }
+
+    @Test
     void aDemotedNodeTakesNoReplicas() throws Exception {
         demote();
         assertFalse(NodeStatus.all(kafka).getFirst().takesReplicas());

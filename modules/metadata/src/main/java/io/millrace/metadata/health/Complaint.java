@@ -7,14 +7,15 @@ import java.util.stream.Stream;
 /// Something is wrong between two nodes, and either may be the cause. If only one node can be the cause, it is
 /// both witness and subject.
 ///
-/// @param waitMs   how long commits wait for the subject; 0 if the symptom is not about time
-/// @param othersMs the same for the other nodes
-record Complaint(Symptom symptom, int witness, int subject, long waitMs, long othersMs) {
+/// @param timeMs   how long commits wait for the subject, or how far its clock is ahead; 0 for other symptoms
+/// @param othersMs how long commits wait for the other nodes
+record Complaint(Symptom symptom, int witness, int subject, long timeMs, long othersMs) {
 
     /// Causes come before their effects.
     enum Symptom {
         STALLED_DISK,
         SLOW_DISK,
+        WRONG_CLOCK,
         FLAPPING,
         STRANDED_NODES,
         ERRATIC_LINKS,
@@ -47,7 +48,8 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
         return switch (first.symptom) {
             case STALLED_DISK -> "its disk does not respond";
             case SLOW_DISK ->
-                "commits wait %s ms for its disk, and %s ms for other disks".formatted(first.waitMs, first.othersMs);
+                "commits wait %s ms for its disk, and %s ms for other disks".formatted(first.timeMs, first.othersMs);
+            case WRONG_CLOCK -> new ClockSkew(first.timeMs, ClockSkew.MAJORITY).evidence();
             case FLAPPING -> "the controller has lost it twice within a minute";
             case STRANDED_NODES -> "several nodes cannot reach it as their controller";
             case ERRATIC_LINKS -> "its links to the other nodes lose or delay packets";
@@ -55,8 +57,8 @@ record Complaint(Symptom symptom, int witness, int subject, long waitMs, long ot
             case SLOW_FOLLOWER ->
                 isSubject
                         ? "commits on %s wait %s ms for it, and %s ms for other replicas"
-                                .formatted(peers, first.waitMs, first.othersMs)
-                        : "its commits wait %s ms for %s".formatted(first.waitMs, peers);
+                                .formatted(peers, first.timeMs, first.othersMs)
+                        : "its commits wait %s ms for %s".formatted(first.timeMs, peers);
         };
     }
 

@@ -7,14 +7,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Decides which nodes should be demoted: those that have been [Outliers] for a while, and those on probation.
 /// Every node runs a planner, so a new controller need not start observing anew. Mutable; times are monotonic.
 ///
 /// Invariant: the nodes of a plan are a minority.
 public final class DemotionPlanner {
+
+    /// For so much longer, a doubtful complaint has to last if no third node confirms it.
+    private static final long SINGLE_WITNESS_MS = 10_000;
 
     private final Observations observations;
     private final long confirmationMs;
@@ -42,8 +47,12 @@ public final class DemotionPlanner {
         var plan = Outliers.find(image, controller, complaints, erratic);
         outlierSinceMs.keySet().retainAll(plan.keySet());
         plan.keySet()
-                .removeIf(id ->
-                        nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs) < confirmationMs(id, complaints, nowMs));
+                .removeIf(id -> nowMs - outlierSinceMs.computeIfAbsent(id, _ -> nowMs)
+                        < confirmationMs(id, complaints, reports, nowMs));
+        // a clock is not right just because the majority against it has lost a node
+        observations.clockSkews(nowMs).forEach((id, skew) -> {
+            if (skew.isSevere()) healthySinceMs.remove(id);
+        });
 
         healthySinceMs
                 .keySet()
@@ -60,10 +69,28 @@ public final class DemotionPlanner {
     }
 
     /// In an overloaded cluster, one node after the other seems hard to reach for a few seconds.
-    private long confirmationMs(int node, List<Complaint> complaints, long nowMs) {
+    private long confirmationMs(int node, List<Complaint> complaints, Map<Integer, HealthReport> reports, long nowMs) {
+        if (hasOneDoubtfulWitness(node, complaints, reports)) return confirmationMs + SINGLE_WITNESS_MS;
         boolean isDoubtful = erratic.areEverywhere(nowMs)
                 && complaints.stream().noneMatch(complaint -> complaint.isAboutDiskOf(node));
         return confirmationMs + (isDoubtful ? ErraticLinks.LASTING_MS : 0);
+    }
+
+    /// Whether all complaints about the node concern its link to one other node, and load may explain them: a machine
+    /// is busy, or the link is only slow while one of its ends has just started.
+    private boolean hasOneDoubtfulWitness(int node, List<Complaint> complaints, Map<Integer, HealthReport> reports) {
+        var ends = new TreeSet<Integer>();
+        boolean isOnlySlow = true;
+        for (var complaint : complaints) {
+            if (!complaint.involves(node)) continue;
+            if (complaint.witness() == complaint.subject()) return false;
+            ends.addAll(List.of(complaint.witness(), complaint.subject()));
+            isOnlySlow &= complaint.symptom() == Complaint.Symptom.SLOW_FOLLOWER;
+        }
+        if (ends.size() > 2) return false;
+        boolean isCold = ends.stream()
+                .anyMatch(id -> Objects.requireNonNull(reports.get(id)).phase() == HealthReport.Phase.COLD);
+        return (isCold && isOnlySlow) || reports.values().stream().anyMatch(HealthReport::isBusy);
     }
 
     /// Whether the node seemed to lose packets at the last plan.

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.ValueCodecs;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a node observes: whom it reaches, and how long its commits wait for whom.
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param erratic     the nodes that often answer its probes late, as over a link that loses packets
 /// @param stranded    the fenced nodes that reach this node, but not the controller
 /// @param followers   by node id, the followers of the partitions that it leads and has written lately
+/// @param isBusy      whether its machine has seemed overloaded in the last few seconds
+/// @param wallMs      its wall clock; null if it does not tell
 public record HealthReport(
         Phase phase,
         boolean hasQuorum,
@@ -24,7 +27,13 @@ public record HealthReport(
         List<Integer> unreachable,
         List<Integer> erratic,
         List<Integer> stranded,
-        SortedMap<Integer, Follower> followers) {
+        SortedMap<Integer, Follower> followers,
+        boolean isBusy,
+        @Nullable Long wallMs) {
+
+    /// Of a node that has observed nothing yet.
+    public static final HealthReport NONE = new HealthReport(
+            Phase.NOT_SERVING, false, null, false, List.of(), List.of(), List.of(), new TreeMap<>(), false, null);
 
     /// Encoded by position.
     public enum Phase {
@@ -60,10 +69,12 @@ public record HealthReport(
             write(follower.commits(), out);
             out.number(follower.roundTripMs());
         });
+        out.flag(isBusy);
+        out.optional(wallMs, ms -> out.number(ms));
         return ByteBuffer.wrap(out.toBytes());
     }
 
-    /// Ignores further bytes, so that later releases can add fields.
+    /// Ignores further bytes, so that later releases can add fields. Reports of release 0.5 end after `followers`.
     public static HealthReport decode(ByteBuffer bytes) {
         var in = new FieldReader(bytes);
         return new HealthReport(
@@ -74,7 +85,9 @@ public record HealthReport(
                 ValueCodecs.ids(in),
                 ValueCodecs.ids(in),
                 ValueCodecs.ids(in),
-                in.map(in::number, () -> new Follower(range(in), in.longNumber())));
+                in.map(in::number, () -> new Follower(range(in), in.longNumber())),
+                !in.isAtEnd() && in.flag(),
+                in.isAtEnd() ? null : in.optional(in::longNumber));
     }
 
     private static void write(WaitRange range, FieldWriter out) {

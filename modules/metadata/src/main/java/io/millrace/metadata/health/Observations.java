@@ -19,6 +19,9 @@ public final class Observations {
     /// other nodes does not count.
     private static final long RECOVERY_MS = 3_000;
 
+    /// In a large cluster, nodes that are no voters hear each other only every few seconds.
+    private static final long MAX_CLOCK_AGE_MS = 30_000;
+
     private static final long FLAPPING_PERIOD_MS = 60_000;
 
     /// @param sinceMs since when the reports of the node have arrived without a gap
@@ -75,6 +78,19 @@ public final class Observations {
                 .toList();
     }
 
+    /// The nodes that are not fenced and whose clocks differ from others, by node id.
+    public SortedMap<Integer, ClockSkew> clockSkews(long nowMs) {
+        var running = image.nodes().stream().filter(node -> !node.isFenced()).toList();
+        var clocksMs = new TreeMap<Integer, Long>();
+        for (var node : running) {
+            var last = received.get(node.id());
+            if (last == null || nowMs - last.atMs() > MAX_CLOCK_AGE_MS) continue;
+            var wallMs = last.report().wallMs();
+            if (wallMs != null) clocksMs.put(node.id(), wallMs + nowMs - last.atMs());
+        }
+        return ClockSkew.find(clocksMs, running.size());
+    }
+
     /// Call this regularly, also if the image is the same.
     void onImage(ClusterImage next, long nowMs) {
         for (var before : image.nodes()) {
@@ -115,6 +131,10 @@ public final class Observations {
             for (var complaint : Complaints.of(node, reports))
                 if (hasRecovered || complaint.subject() == node) complaints.add(complaint);
         }
+        clockSkews(nowMs).forEach((node, skew) -> {
+            if (skew.isSevere() && skew.reference() == ClockSkew.MAJORITY && reports.containsKey(node))
+                complaints.add(new Complaint(Complaint.Symptom.WRONG_CLOCK, node, node, skew.aheadMs(), 0));
+        });
         return complaints;
     }
 }

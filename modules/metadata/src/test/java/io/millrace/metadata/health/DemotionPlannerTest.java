@@ -36,6 +36,9 @@ class DemotionPlannerTest {
     private final Map<Integer, List<Integer>> unreachable = new HashMap<>();
     private final Map<Integer, List<Integer>> erratic = new HashMap<>();
     private final Map<Integer, Phase> phases = new HashMap<>();
+    private final Map<Integer, Integer> minutesAhead = new HashMap<>();
+    private final Set<Integer> busy = new HashSet<>();
+    private final Set<Integer> withoutFollowers = new HashSet<>();
     private final Set<Integer> silent = new HashSet<>();
     private final Set<Integer> stalled = new HashSet<>();
     private final Map<List<Integer>, WaitWindow> windows = new HashMap<>();
@@ -150,6 +153,78 @@ class DemotionPlannerTest {
             }
             assertNobodyIsDemoted();
         }
+    }
+
+    @Test
+    void onABusyMachineOneWitnessHasToInsist() {
+        busy.add(3);
+        unreachable.put(2, List.of(3));
+
+        assertEquals(Map.of(), pass(10_000));
+        assertEquals(Set.of(3), pass(1_000).keySet());
+    }
+
+    @Test
+    void onABusyMachineTwoWitnessesAreBelievedAtOnce() {
+        busy.add(3);
+        unreachable.putAll(Map.of(1, List.of(3), 2, List.of(3)));
+
+        assertEquals(Set.of(3), pass(1_000).keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void soonAfterAStartOneLeaderHasToInsistThatItsFollowerIsSlow(int started) {
+        phases.put(started, Phase.COLD);
+        withoutFollowers.addAll(List.of(2, 3));
+        followerMs.put(3, 1_500);
+
+        assertEquals(Map.of(), pass(10_000));
+        assertEquals(Set.of(3), pass(3_000).keySet());
+    }
+
+    @Test
+    void aNodeIsDemotedUntilItsClockIsRightEvenIfAWitnessIsLost() {
+        minutesAhead.put(3, -120);
+        assertEquals(Map.of(3, "its clock is 2h behind most nodes"), pass(1_000));
+
+        register(image.node(2).orElseThrow().withState(NodeState.FENCED));
+        assertEquals(Set.of(3), pass(60_000).keySet());
+
+        minutesAhead.clear();
+        assertEquals(Map.of(), pass(11_000));
+    }
+
+    @Test
+    void aSmallSkewIsOnlyNamed() {
+        minutesAhead.put(1, 5);
+
+        assertNobodyIsDemoted();
+        assertEquals(List.of("its clock is 5m ahead of most nodes"), skews());
+    }
+
+    @Test
+    void twoNodesCannotTellWhoseClockIsWrong() {
+        register(image.node(3).orElseThrow().withState(NodeState.FENCED));
+        minutesAhead.put(2, -120);
+
+        assertNobodyIsDemoted();
+        assertEquals(
+                List.of(
+                        "its clock is 2h ahead of node 2, and either may be wrong",
+                        "its clock is 2h behind node 1, and either may be wrong"),
+                skews());
+    }
+
+    private List<String> skews() {
+        return observations.clockSkews(nowMs).values().stream().map(ClockSkew::evidence).toList();
+    }
+
+    @Test
+    void theReportOfAnOlderReleaseHasNoClock() {
+        var bytes = HealthReport.NONE.encode();
+
+        assertEquals(HealthReport.NONE, HealthReport.decode(bytes.limit(bytes.limit() - 2)));
     }
 
     @Test
@@ -275,7 +350,7 @@ class DemotionPlannerTest {
     private HealthReport report(int id) {
         var followers = new TreeMap<Integer, HealthReport.Follower>();
         for (var other : image.nodes())
-            if (other.id() != id)
+            if (other.id() != id && !withoutFollowers.contains(id))
                 followers.put(
                         other.id(),
                         new HealthReport.Follower(sample(id, other.id()), roundTripMs.getOrDefault(other.id(), 0)));
@@ -287,7 +362,9 @@ class DemotionPlannerTest {
                 unreachable.getOrDefault(id, List.of()),
                 erratic.getOrDefault(id, List.of()),
                 List.of(),
-                followers);
+                followers,
+                busy.contains(id),
+                nowMs + 60_000L * minutesAhead.getOrDefault(id, 0));
     }
 
     private WaitRange sample(int leader, int replica) {

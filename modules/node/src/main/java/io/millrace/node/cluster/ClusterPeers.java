@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.health.ClockSkew;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -18,6 +19,7 @@ import io.millrace.rpc.RpcChannel;
 import io.millrace.rpc.RpcChannelFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Gives the partitions of this node access to the controller and to the other nodes.
 ///
@@ -48,6 +50,11 @@ public record ClusterPeers(
     @Override
     public boolean isLost(int node) {
         return quorum.peers().isLost(node);
+    }
+
+    @Override
+    public Optional<ClockSkew> clockSkew(int node) {
+        return quorum.peers().health().clockSkew(node);
     }
 
     @Override

@@ -28,6 +28,22 @@ class BusyMachineTest {
     }
 
     @Test
+    void oneWitnessThatHearsNothingForSomeSecondsDemotesNobody() {
+        var cluster = new TestCluster(3, 1);
+        int witness = cluster.controller() % 3 + 1;
+        int subject = witness % 3 + 1;
+        runWithoutFencing(cluster, 6_000);
+        cluster.simulation.network().block(witness, subject);
+        for (int i = 0; i < 2; i++) {
+            setPaused(List.of(cluster.node(subject)), true);
+            runWithoutFencing(cluster, 400);
+            setPaused(cluster.nodes, false);
+            runWithoutFencing(cluster, 3_000);
+        }
+        cluster.await("a lasting fault is worked around", 7_000, () -> cluster.registration(subject).isDemoted());
+    }
+
+    @Test
     void aNewControllerFencesOnlyItsPredecessor() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             var cluster = new TestCluster(3, seed);
