@@ -1,14 +1,13 @@
 package io.millrace.metadata.image;
 
 import java.time.Duration;
-import java.util.Set;
+import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 
 /// The handover from a leader that has resigned to a demoted follower, which has to join the ISR first.
 ///
 /// @param successors the nodes that were demoted at the beginning. They still count if their demotion ends meanwhile
-public record Handover(int leader, Set<Integer> successors) {
+public record Handover(int leader, List<Integer> successors) {
 
     /// After this time the leader gives up: the follower may be unreachable, or far behind.
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -16,7 +15,7 @@ public record Handover(int leader, Set<Integer> successors) {
     /// The handover of a node that is about to resign.
     public static Handover from(int leader, ClusterImage image) {
         var demoted = image.nodes().stream().filter(Node::isDemoted).map(Node::id);
-        return new Handover(leader, demoted.collect(Collectors.toUnmodifiableSet()));
+        return new Handover(leader, demoted.toList());
     }
 
     /// Whether a partition would lose its leader if the node stopped now, although a successor runs.
