@@ -38,8 +38,11 @@ public final class HealthMonitor {
     /// A round that begins so much too late is a sign of overload.
     private static final long LATE_ROUND_MS = 100;
 
-    /// For so many rounds after a sign of overload, this node reports that it is busy.
-    private static final int BUSY_ROUNDS = 20;
+    /// Signs of overload count for 20 rounds.
+    private static final int RECENT_ROUNDS_MASK = (1 << 20) - 1;
+
+    /// Any network delays an answer now and then.
+    private static final int BUSY_AFTER_LATE_ANSWERS = 5;
 
     /// A complaint takes this long to arise. The rest of a session timeout confirms it.
     private static final Duration DETECTION_TIME = Duration.ofMillis(1_750);
@@ -56,7 +59,11 @@ public final class HealthMonitor {
     private long servingMs;
     private long excludedMs;
     private long lateFromMs = Long.MAX_VALUE;
-    private int busyRounds;
+
+    /// This and the next field have one bit for each recent round; the lowest for the current round.
+    private int lateRounds;
+
+    private int lateAnswers;
     private boolean isClosed;
 
     /// Read by the event loops that answer probes.
@@ -110,7 +117,7 @@ public final class HealthMonitor {
                 probes.erratic(),
                 observations.strandedNodes(context.nodeId(), quorum.peers().controllerId(), nowMs),
                 waits.followers(probes, nowMs),
-                busyRounds > 0,
+                isBusy(),
                 quorum.clock().wallMs());
         observations.onReport(context.nodeId(), report, nowMs);
         probes.sendRound(
@@ -127,10 +134,13 @@ public final class HealthMonitor {
     }
 
     /// Soon after a start, late answers point to busy event loops. Later they point to a link that loses packets.
+    private boolean isBusy() {
+        return lateRounds != 0 || (servingMs < COLD_MS && Integer.bitCount(lateAnswers) >= BUSY_AFTER_LATE_ANSWERS);
+    }
+
     private void updateBusy(long nowMs) {
-        boolean hasLateAnswer = probes.pollLateAnswer();
-        if (nowMs >= lateFromMs || (hasLateAnswer && servingMs < COLD_MS)) busyRounds = BUSY_ROUNDS;
-        else if (busyRounds > 0) busyRounds--;
+        lateRounds = ((lateRounds << 1) | (nowMs >= lateFromMs ? 1 : 0)) & RECENT_ROUNDS_MASK;
+        lateAnswers = ((lateAnswers << 1) | (probes.pollLateAnswer() ? 1 : 0)) & RECENT_ROUNDS_MASK;
         lateFromMs = nowMs + ROUND_MS + LATE_ROUND_MS;
     }
 
