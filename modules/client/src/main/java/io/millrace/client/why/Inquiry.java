@@ -145,8 +145,9 @@ public final class Inquiry {
                 topic,
                 conditions(query).flatMap(each -> each.obstacles().stream()).toList()));
         boolean isBlocked = !causes.isEmpty();
-        causes.addAll(nodeCauses.ofClocks(topic));
         var ofWriters = ClientCauses.ofWriters(name, clients(query));
+        if (ofWriters.stream().anyMatch(cause -> cause.kind() == Cause.Kind.REFUSED))
+            causes.addAll(nodeCauses.ofClocks(topic));
         // a refusal would only repeat the obstacle
         ofWriters.stream()
                 .filter(cause -> !isBlocked || cause.kind() != Cause.Kind.REFUSED)
