@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.config.DemotionSettings;
+import io.millrace.metadata.health.ClockSkew;
 import io.millrace.metadata.health.DemotionPlanner;
 import io.millrace.metadata.health.HealthReport;
 import io.millrace.metadata.health.Observations;
@@ -15,8 +16,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,6 +35,15 @@ public final class HealthMonitor {
     private static final long ROUND_MS = LongestWaits.SAMPLE_INTERVAL.toMillis();
     private static final long COLD_MS = 30_000;
 
+    /// A round that begins so much too late is a sign of overload.
+    private static final long LATE_ROUND_MS = 100;
+
+    /// Signs of overload count for 20 rounds.
+    private static final int RECENT_ROUNDS_MASK = (1 << 20) - 1;
+
+    /// Any network delays an answer now and then.
+    private static final int BUSY_AFTER_LATE_ANSWERS = 5;
+
     /// A complaint takes this long to arise. The rest of a session timeout confirms it.
     private static final Duration DETECTION_TIME = Duration.ofMillis(1_750);
 
@@ -48,11 +58,19 @@ public final class HealthMonitor {
     private final Consumer<Map<Integer, String>> planListener;
     private long servingMs;
     private long excludedMs;
+    private long lateFromMs = Long.MAX_VALUE;
+
+    /// This and the next field have one bit for each recent round; the lowest for the current round.
+    private int lateRounds;
+
+    private int lateAnswers;
     private boolean isClosed;
 
     /// Read by the event loops that answer probes.
-    private volatile HealthReport report = new HealthReport(
-            HealthReport.Phase.NOT_SERVING, false, null, false, List.of(), List.of(), List.of(), new TreeMap<>());
+    private volatile HealthReport report = HealthReport.NONE;
+
+    /// By node id. Read by all event loops.
+    private volatile Map<Integer, ClockSkew> clockSkews = Map.of();
 
     /// Read by all event loops, and by the threads of health checks.
     private volatile boolean isCutOff;
@@ -89,6 +107,7 @@ public final class HealthMonitor {
         long nowMs = nowMs();
         if (heartbeats.isReady()) servingMs += ROUND_MS;
         waits.sample(health.diskWaits().get(), nowMs);
+        updateBusy(nowMs);
         report = new HealthReport(
                 phase(),
                 heartbeats.hadQuorumContactWithin(Quorum.CONTACT_TIMEOUT, Long.MAX_VALUE),
@@ -97,7 +116,9 @@ public final class HealthMonitor {
                 probes.unreachable(),
                 probes.erratic(),
                 observations.strandedNodes(context.nodeId(), quorum.peers().controllerId(), nowMs),
-                waits.followers(probes, nowMs));
+                waits.followers(probes, nowMs),
+                isBusy(),
+                quorum.clock().wallMs());
         observations.onReport(context.nodeId(), report, nowMs);
         probes.sendRound(
                 isEnabled ? peersToProbe(image) : new TreeSet<>(),
@@ -109,6 +130,18 @@ public final class HealthMonitor {
                         ? planner.plan(
                                 image, quorum.peers().controllerId(), settings.get(DemotionSettings.PROBATION), nowMs)
                         : Map.of());
+        clockSkews = isEnabled ? observations.clockSkews(nowMs) : Map.of();
+    }
+
+    /// Soon after a start, late answers point to busy event loops. Later they point to a link that loses packets.
+    private boolean isBusy() {
+        return lateRounds != 0 || (servingMs < COLD_MS && Integer.bitCount(lateAnswers) >= BUSY_AFTER_LATE_ANSWERS);
+    }
+
+    private void updateBusy(long nowMs) {
+        lateRounds = ((lateRounds << 1) | (nowMs >= lateFromMs ? 1 : 0)) & RECENT_ROUNDS_MASK;
+        lateAnswers = ((lateAnswers << 1) | (probes.pollLateAnswer() ? 1 : 0)) & RECENT_ROUNDS_MASK;
+        lateFromMs = nowMs + ROUND_MS + LATE_ROUND_MS;
     }
 
     private HealthReport.Phase phase() {
@@ -154,6 +187,11 @@ public final class HealthMonitor {
     /// Whether this node has lost contact with the quorum, while other nodes may lead its partitions.
     public boolean isCutOff() {
         return isCutOff;
+    }
+
+    /// Empty if the clock of the node agrees with the others, or is unknown.
+    public Optional<ClockSkew> clockSkew(int node) {
+        return Optional.ofNullable(clockSkews.get(node));
     }
 
     /// Whether this node cannot pass requests on to all leaders, while other nodes can: it is cut off, or it is the

@@ -146,6 +146,8 @@ public final class Inquiry {
                 conditions(query).flatMap(each -> each.obstacles().stream()).toList()));
         boolean isBlocked = !causes.isEmpty();
         var ofWriters = ClientCauses.ofWriters(name, clients(query));
+        if (ofWriters.stream().anyMatch(cause -> cause.kind() == Cause.Kind.REFUSED))
+            causes.addAll(nodeCauses.ofClocks(topic));
         // a refusal would only repeat the obstacle
         ofWriters.stream()
                 .filter(cause -> !isBlocked || cause.kind() != Cause.Kind.REFUSED)
