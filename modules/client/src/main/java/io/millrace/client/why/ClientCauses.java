@@ -65,6 +65,14 @@ final class ClientCauses {
         return causes;
     }
 
+    static boolean areTimestampsRefused(String topic, List<ClientReport> clients) {
+        return clients.stream()
+                .flatMap(client -> client.errors().stream())
+                .filter(error -> error.ageMs() <= RECENT_MS)
+                .map(ClientError::kind)
+                .anyMatch(kind -> kind.code() == Errors.INVALID_TIMESTAMP && kind.topic().equals(topic));
+    }
+
     /// What keeps the clients of a group from reading.
     static List<Cause> ofReaders(String group, List<ClientReport> clients) {
         var causes = new ArrayList<Cause>();

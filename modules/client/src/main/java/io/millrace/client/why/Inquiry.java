@@ -145,8 +145,9 @@ public final class Inquiry {
                 topic,
                 conditions(query).flatMap(each -> each.obstacles().stream()).toList()));
         boolean isBlocked = !causes.isEmpty();
-        var ofWriters = ClientCauses.ofWriters(name, clients(query));
-        if (ofWriters.stream().anyMatch(cause -> cause.kind() == Cause.Kind.REFUSED))
+        var clients = clients(query);
+        var ofWriters = ClientCauses.ofWriters(name, clients);
+        if (ClientCauses.areTimestampsRefused(name, clients))
             causes.addAll(nodeCauses.ofClocks(topic));
         // a refusal would only repeat the obstacle
         ofWriters.stream()

@@ -9,8 +9,9 @@ import java.util.function.IntPredicate;
 /// @param successors the nodes that were demoted at the beginning. They still count if their demotion ends meanwhile
 public record Handover(int leader, List<Integer> successors) {
 
-    /// After this time the leader gives up: the follower may be unreachable, or far behind.
-    public static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// After this time the leader gives up: the follower may be unreachable, or far behind. The whole stop has to fit
+    /// into the ten seconds after which Docker kills a container.
+    public static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     /// The handover of a node that is about to resign.
     public static Handover from(int leader, ClusterImage image) {

@@ -161,7 +161,8 @@ public final class ClusterSearch {
     /// Takes a name of this machine at which no other node answers, as if it had been published before the start.
     private boolean moveToOneOf(List<HostPort> published, Map<HostPort, PeerAnswer> answers) {
         var free = published.stream().filter(address -> answers.get(address) instanceof PeerAnswer.Silent).findFirst();
-        if (free.isEmpty()) return false;
+        // A node with a listener of its own does not move, so only a handshake can show that a name leads to it.
+        if (free.isEmpty() || config.hasClusterListener()) return false;
         formation = formation.at(free.get());
         config = PeerSetup.listeningAt(free.get(), config);
         return true;

@@ -92,14 +92,7 @@ final class ContainerPeers {
         var self = Optional.ofNullable(peers.self());
         int free = DEFAULT_PORT;
         while (taken.contains(free)) free++;
-        int port = listeners
-                .controllerPort()
-                .or(() -> self.map(HostPort::port))
-                .or(() -> peers.unresolved().stream()
-                        .map(HostPort::port)
-                        .filter(listed -> !taken.contains(listed))
-                        .findFirst())
-                .orElse(free);
+        int port = listeners.controllerPort().or(() -> self.map(HostPort::port)).orElse(free);
         if (port != 0 && taken.contains(port))
             throw draft.refusal(votersSetting, "port %d is for clients; choose another port".formatted(port));
         if (draft.has(ServerSettings.CLUSTER_LISTEN.name())) return;

@@ -154,6 +154,14 @@ class ClusterSearchTest {
         assertEquals(Optional.of(address), recognition.find(Map.of(address, own), Formation.SILENCE));
     }
 
+    @Test
+    void theOnlyListedAddressIsNotTakenForThisNodeIfItIsOfAnotherMachine() {
+        var own = new PeerAnswer.Empty("own", "");
+        var recognition = new SelfRecognition(NodeConfig.of(Map.of()), own, _ -> List.of(own));
+
+        assertEquals(Optional.empty(), recognition.find(Map.of(new HostPort("192.0.2.1", 9093), own), Formation.SILENCE));
+    }
+
     /// Fails instead of waiting for ever.
     private ClusterSearch impatientSearch(HostPort own, PeerList peers) {
         var clients = "PLAINTEXT://" + new HostPort(own.host(), own.port() - 1);
