@@ -25,7 +25,9 @@ public final class VoterCount {
     public static int forRacks(List<String> racks) {
         var names = Set.copyOf(racks);
         if (names.size() != 3 || names.contains("")) return forNodes(racks.size());
-        long singleNodes = names.stream().filter(name -> Collections.frequency(racks, name) == 1).count();
+        long singleNodes = names.stream()
+                .filter(name -> Collections.frequency(racks, name) == 1)
+                .count();
         return singleNodes >= 2 ? 3 : 5;
     }
 }

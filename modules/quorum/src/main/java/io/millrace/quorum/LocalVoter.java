@@ -1,6 +1,5 @@
 package io.millrace.quorum;
 
-import java.util.function.IntPredicate;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.millrace.quorum;
 
-import java.util.OptionalInt;
 import io.millrace.model.Promise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 
 /// The replicated metadata log: a Raft log on which the voters of a cluster agree. Entries are opaque bytes here;

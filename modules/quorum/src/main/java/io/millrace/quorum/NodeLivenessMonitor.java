@@ -226,7 +226,10 @@ final class NodeLivenessMonitor {
 
     /// Whether another voter should be the controller.
     boolean mustHandOver() {
-        return sickRounds > 0 || !canWrite || voterReconfiguration.isOwnVoteNext() || !VoterSelection.isCandidate(metadataCache.newest(), self);
+        return sickRounds > 0
+                || !canWrite
+                || voterReconfiguration.isOwnVoteNext()
+                || !VoterSelection.isCandidate(metadataCache.newest(), self);
     }
 
     /// Demotes the nodes of `plan`. All others are reinstated first, since only a minority can be demoted.

@@ -1,6 +1,5 @@
 package io.millrace.quorum;
 
-import java.util.Set;
 import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -173,8 +173,8 @@ public final class QuorumPeers {
         hasFoundController = true;
         controllerLocator.onLeaderElected(context.nodeId());
         Supplier<Set<Integer>> lostNodes = () -> balancer == null ? Set.of() : balancer.lostNodes();
-        var reconfiguration =
-                new VoterReconfiguration(context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels, lostNodes);
+        var reconfiguration = new VoterReconfiguration(
+                context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels, lostNodes);
         var monitor = new NodeLivenessMonitor(
                 context, quorumLoop, clock, quorum::tryDecide, metadataCache, processProbe, reconfiguration, loopPing);
         livenessMonitor = monitor;

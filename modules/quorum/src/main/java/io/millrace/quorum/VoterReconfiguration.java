@@ -1,8 +1,5 @@
 package io.millrace.quorum;
 
-import java.util.function.Supplier;
-import java.util.HashSet;
-import java.util.Set;
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
@@ -14,7 +11,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +57,8 @@ final class VoterReconfiguration {
             MetadataLog log,
             LocalController localController,
             MetadataCache metadataCache,
-            PeerChannels peerChannels, Supplier<Set<Integer>> lostNodes) {
+            PeerChannels peerChannels,
+            Supplier<Set<Integer>> lostNodes) {
         this.self = self;
         this.quorumLoop = quorumLoop;
         this.log = log;
@@ -123,9 +124,7 @@ final class VoterReconfiguration {
         var refusals = new ArrayList<Promise<String>>();
         for (int node : wanted) if (!current.contains(node)) refusals.add(startVoter(node));
         Promise.allOf(refusals).thenAccept(all -> {
-            var refusal = all.stream()
-                    .filter(why -> !why.isEmpty())
-                    .findFirst();
+            var refusal = all.stream().filter(why -> !why.isEmpty()).findFirst();
             if (refusal.isEmpty()) {
                 changeVoters(current, wanted);
             } else {
@@ -181,7 +180,9 @@ final class VoterReconfiguration {
                 }
                 case MetadataLog.Lost(var why) -> {
                     LOG.info("cannot change the voters to {} now: {}", wanted, why);
-                    passOver(wanted.stream().filter(node -> !current.contains(node)).toList());
+                    passOver(wanted.stream()
+                            .filter(node -> !current.contains(node))
+                            .toList());
                 }
             }
             finishLater();

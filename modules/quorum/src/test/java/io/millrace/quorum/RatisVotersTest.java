@@ -1,19 +1,19 @@
 package io.millrace.quorum;
 
-import java.time.Duration;
-import io.millrace.quorum.ratis.RatisStorage;
-import io.millrace.quorum.ratis.ElectionTimes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.quorum.ratis.ElectionTimes;
 import io.millrace.quorum.ratis.RatisConfig;
+import io.millrace.quorum.ratis.RatisStorage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,5 @@
 package io.millrace.quorum;
 
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class VoterReconfigurationTest {
@@ -30,7 +30,8 @@ class VoterReconfigurationTest {
         try (var loops = EventLoopGroup.start(1, new RealClock(), NetLimits.defaults(), Metrics.NONE);
                 var channels =
                         new PeerChannels(PeerChannelsTest.factory(loops), new PeerAddresses(1, "", _ -> {}), loop)) {
-            var reconfiguration = new VoterReconfiguration(1, loop, log, controller, new MetadataCache(loop), channels, Set::of);
+            var reconfiguration =
+                    new VoterReconfiguration(1, loop, log, controller, new MetadataCache(loop), channels, Set::of);
 
             reconfiguration.checkVoters();
             assertFalse(reconfiguration.mayRetireVoter(3), "a change is in progress");

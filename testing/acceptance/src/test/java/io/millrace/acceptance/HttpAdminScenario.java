@@ -185,8 +185,10 @@ class HttpAdminScenario {
             Await.until(
                     "new leaders",
                     () -> api.get("cluster").at("/offline_partitions").asInt() == 1);
-            Await.until("a risk", () -> values(api.get("cluster").at("/fault_tolerance/risks"), "reason")
-                    .contains("already-unwritable"));
+            Await.until(
+                    "a risk",
+                    () -> values(api.get("cluster").at("/fault_tolerance/risks"), "reason")
+                            .contains("already-unwritable"));
             var state = api.get("cluster");
             assertEquals(
                     "[\"offline-partitions\",\"node\",\"under-replicated-partitions\"]",

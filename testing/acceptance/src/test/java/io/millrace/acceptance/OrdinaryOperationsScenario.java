@@ -54,24 +54,32 @@ class OrdinaryOperationsScenario {
     private static void useTopics(Cluster cluster) throws Exception {
         var names = List.of(ORDERS.topic(), "drafts");
         try (var admin = cluster.node(1).admin()) {
-            var created = admin.createTopics(
-                    names.stream().map(name -> new NewTopic(name, Map.of(0, List.of(1)))).toList());
-            assertEquals("2", TestTopics.get(created.config("drafts")).get(MIN_IN_SYNC).value());
+            var created = admin.createTopics(names.stream()
+                    .map(name -> new NewTopic(name, Map.of(0, List.of(1))))
+                    .toList());
+            assertEquals(
+                    "2",
+                    TestTopics.get(created.config("drafts")).get(MIN_IN_SYNC).value());
             try (var producer = cluster.node(1).producer(Map.of())) {
-                for (var name : names) producer.send(new ProducerRecord<>(name, "first")).get();
+                for (var name : names)
+                    producer.send(new ProducerRecord<>(name, "first")).get();
             }
             var offsets = Map.of(ORDERS, new OffsetAndMetadata(1));
             TestTopics.get(admin.alterConsumerGroupOffsets("billing", offsets).all());
             var move = Optional.of(new NewPartitionReassignment(List.of(2, 3)));
-            TestTopics.get(admin.alterPartitionReassignments(Map.of(ORDERS, move)).all());
+            TestTopics.get(
+                    admin.alterPartitionReassignments(Map.of(ORDERS, move)).all());
             TestTopics.get(admin.deleteTopics(List.of("drafts")).all());
             Await.until(
                     "the end of the move",
-                    () -> TestTopics.get(admin.listPartitionReassignments().reassignments()).isEmpty());
+                    () -> TestTopics.get(admin.listPartitionReassignments().reassignments())
+                            .isEmpty());
         }
     }
 
     private static void assertNoErrors(BrokerProcess node) {
-        assertEquals(List.of(), node.log().stream().filter(line -> line.contains(" ERROR ")).toList());
+        assertEquals(
+                List.of(),
+                node.log().stream().filter(line -> line.contains(" ERROR ")).toList());
     }
 }

@@ -31,7 +31,9 @@ class ToleranceListingTest {
 
     @Test
     void hiddenTopicsCountButAreNotNamed() {
-        assertEquals(List.of("orders", "__consumer_offsets"), lastRisk(TestRequests.of(2)).topics());
+        assertEquals(
+                List.of("orders", "__consumer_offsets"),
+                lastRisk(TestRequests.of(2)).topics());
 
         var stranger = TestRequests.of(2);
         stranger.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), stranger::image));
@@ -43,7 +45,8 @@ class ToleranceListingTest {
     void nothingIsKnownWithoutAControllerThatReachesAMajority() {
         var isolated = view(new Member(7, 1, 0), new Member(8, 1, 9_000), new Member(9, 1, 9_000));
         for (var view : List.of(QuorumView.NONE, isolated))
-            assertEquals(Optional.empty(), listing.report(TestRequests.of(2), view).value());
+            assertEquals(
+                    Optional.empty(), listing.report(TestRequests.of(2), view).value());
     }
 
     @Test

@@ -60,7 +60,6 @@ final class ClusterWait extends CliCommand {
             return fields;
         }
 
-
         @Override
         public String obstacles() {
             return String.join(", ", readiness.obstacles());

@@ -1,6 +1,5 @@
 package io.millrace.cli.cluster;
 
-import java.util.Objects;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.client.RequestSender;
 import io.millrace.client.cluster.ClusterState;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;

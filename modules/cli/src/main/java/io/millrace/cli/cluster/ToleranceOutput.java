@@ -49,7 +49,8 @@ record ToleranceOutput(@Nullable ToleranceReport report) {
         return Json.object(
                 "survivesAnyNode", report.survivesAnyNode(),
                 "survivesAnyRack", report.survivesAnyRack().orElse(null),
-                "risks", report.risks().stream().map(ToleranceOutput::riskToJson).toList());
+                "risks",
+                        report.risks().stream().map(ToleranceOutput::riskToJson).toList());
     }
 
     private static Map<String, @Nullable Object> riskToJson(Risk risk) {

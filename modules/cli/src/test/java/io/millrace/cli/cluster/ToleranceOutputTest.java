@@ -12,13 +12,16 @@ import org.junit.jupiter.api.Test;
 
 class ToleranceOutputTest {
 
-    private static final List<Integer> NODES = IntStream.rangeClosed(1, 100).boxed().toList();
+    private static final List<Integer> NODES =
+            IntStream.rangeClosed(1, 100).boxed().toList();
 
     @Test
     void aClusterThatNeedsARackIsNotJustReady() {
         var output = of(new Risk(Risk.Reason.NO_MAJORITY, Risk.Remedy.WAIT, List.of(), List.of("a"), 0, List.of()));
         assertEquals(", but the loss of rack a would stop writes; see: millrace cluster describe", output.toCaveat());
-        assertEquals("survives    the loss of any node: yes; of any rack: no", output.toLines().getFirst());
+        assertEquals(
+                "survives    the loss of any node: yes; of any rack: no",
+                output.toLines().getFirst());
         assertEquals("", of().toCaveat());
     }
 

@@ -13,7 +13,8 @@ public enum NodeState {
     FULL,
     /// Up, but its disk does not respond, or did not until recently.
     STALLED,
-    /// The other nodes find it slow, unreachable or its clock wrong, and work around it. It may not respond to clients.
+    /// The other nodes find it slow, unreachable or its clock wrong, and work around it. It may not respond to
+    /// clients.
     DEMOTED,
     /// Not fenced by the controller, but does not respond to whoever asks.
     SILENT,

@@ -70,7 +70,8 @@ final class ClientCauses {
                 .flatMap(client -> client.errors().stream())
                 .filter(error -> error.ageMs() <= RECENT_MS)
                 .map(ClientError::kind)
-                .anyMatch(kind -> kind.code() == Errors.INVALID_TIMESTAMP && kind.topic().equals(topic));
+                .anyMatch(kind ->
+                        kind.code() == Errors.INVALID_TIMESTAMP && kind.topic().equals(topic));
     }
 
     /// What keeps the clients of a group from reading.

@@ -147,8 +147,7 @@ public final class Inquiry {
         boolean isBlocked = !causes.isEmpty();
         var clients = clients(query);
         var ofWriters = ClientCauses.ofWriters(name, clients);
-        if (ClientCauses.areTimestampsRefused(name, clients))
-            causes.addAll(nodeCauses.ofClocks(topic));
+        if (ClientCauses.areTimestampsRefused(name, clients)) causes.addAll(nodeCauses.ofClocks(topic));
         // a refusal would only repeat the obstacle
         ofWriters.stream()
                 .filter(cause -> !isBlocked || cause.kind() != Cause.Kind.REFUSED)

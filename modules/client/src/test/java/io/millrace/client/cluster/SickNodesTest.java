@@ -109,7 +109,9 @@ class SickNodesTest {
         assertShown(NodeState.UP, "node 3: " + evidence);
         assertEquals(
                 "node 3: " + evidence,
-                ClusterProblem.causesFirst(NodeStatus.all(kafka), List.of(topic)).getFirst().detail());
+                ClusterProblem.causesFirst(NodeStatus.all(kafka), List.of(topic))
+                        .getFirst()
+                        .detail());
 
         PrivateTag.DEMOTION.add(evidence.getBytes(UTF_8), sick);
         assertShown(NodeState.DEMOTED, "node 3 is demoted: " + evidence);

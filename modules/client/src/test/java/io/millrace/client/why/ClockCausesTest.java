@@ -26,7 +26,9 @@ class ClockCausesTest {
         assertEquals(List.of(), causes.ofClocks(topic));
 
         topic.partitions().add(new MetadataResponsePartition().setReplicaNodes(List.of(3)));
-        assertEquals("Node 3: its clock is 2h behind most nodes.", causes.ofClocks(topic).getFirst().summary());
+        assertEquals(
+                "Node 3: its clock is 2h behind most nodes.",
+                causes.ofClocks(topic).getFirst().summary());
     }
 
     @Test
@@ -40,7 +42,8 @@ class ClockCausesTest {
                 List.of(new ClientError(kind, "", 1, 0, false)),
                 null);
 
-        var advice = ClientCauses.ofWriters("orders", List.of(client)).getFirst().advice();
+        var advice =
+                ClientCauses.ofWriters("orders", List.of(client)).getFirst().advice();
 
         assertTrue(advice.startsWith("Check the clocks of the nodes"), advice);
     }

@@ -76,7 +76,9 @@ final class SwapRecovery {
         }
         var replaced =
                 LogFileNames.offsetsOf(disk.list(dir), LogFileNames.LOG_SUFFIX).subSet(base, Math.max(base, end));
-        var segments = replaced.stream().map(other -> file(other, LogFileNames.LOG_SUFFIX)).toList();
+        var segments = replaced.stream()
+                .map(other -> file(other, LogFileNames.LOG_SUFFIX))
+                .toList();
         var origin = SwapOrigin.of(disk, swap, segments);
         boolean hasOtherRecords = origin == SwapOrigin.OTHER_RECORDS;
         if (end >= 0

@@ -84,7 +84,8 @@ final class EmptiedNodes implements BalanceRule {
         var successor = source.successor().flatMap(cluster::findNode).filter(node -> !node.isLost());
         if (successor.isPresent() && !partition.replicas().contains(successor.get()))
             return successor.filter(node -> node.isAvailable() && node.hasSpaceFor(partition.sizeBytes()));
-        var staying = partition.replicas().stream().filter(node -> !node.isEmptied()).toList();
+        var staying =
+                partition.replicas().stream().filter(node -> !node.isEmptied()).toList();
         return TargetSelection.select(cluster.availableNodes(), staying, partition.sizeBytes());
     }
 

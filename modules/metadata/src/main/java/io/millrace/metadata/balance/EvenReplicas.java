@@ -117,6 +117,7 @@ final class EvenReplicas implements BalanceRule {
         if (!pair.target().hasAmpleSpaceFor(partition.sizeBytes())) return false;
         boolean isSameRack = pair.source().rack().equals(pair.target().rack());
         return isSameRack
-                || partition.copiesIn(pair.target().rack()) < partition.copiesIn(pair.source().rack());
+                || partition.copiesIn(pair.target().rack())
+                        < partition.copiesIn(pair.source().rack());
     }
 }

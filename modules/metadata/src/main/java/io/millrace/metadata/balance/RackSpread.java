@@ -1,11 +1,11 @@
 package io.millrace.metadata.balance;
 
-import java.util.List;
 import io.millrace.model.balance.Move;
 import io.millrace.model.balance.MoveReason;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Spreads the copies of each partition evenly over the racks, so that a failed rack takes as few as possible.
@@ -19,7 +19,8 @@ final class RackSpread implements BalanceRule {
     RackSpread(PlannedCluster cluster) {
         this.cluster = cluster;
         this.availableNodes = cluster.availableNodes();
-        this.hasRacks = availableNodes.stream().map(PlannedNode::rack).distinct().count() > 1;
+        this.hasRacks =
+                availableNodes.stream().map(PlannedNode::rack).distinct().count() > 1;
         this.remaining = cluster.partitions().stream()
                 .filter(PlannedPartition::canBeBalanced)
                 .iterator();

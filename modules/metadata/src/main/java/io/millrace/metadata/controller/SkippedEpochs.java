@@ -30,8 +30,8 @@ public final class SkippedEpochs {
 
     private SkippedEpochs() {}
 
-    /// A counter that does not go back when a disk does. A clock beyond its range is taken for wrong: at its limit,
-    /// the counter would never tell two skips apart again.
+    /// A counter that does not go back when a disk does. A clock beyond its range is taken for wrong: at its
+    /// limit, the counter would never tell two skips apart again.
     public static int clockSeconds(long wallMs) {
         long elapsedMs = wallMs - Forks.ORIGIN_MS;
         if (elapsedMs / 1_000 > MAX_CLOCK_SECONDS) return Forks.gapForImplausibleTime(elapsedMs);

@@ -17,7 +17,8 @@ final class TargetVoters {
 
     private TargetVoters() {}
 
-    /// Among equal nodes the lowest id wins. New nodes have the highest ids, so they take no vote without a reason.
+    /// Among equal nodes the lowest id wins. New nodes have the highest ids, so they take no vote without a
+    /// reason.
     ///
     /// @param nodes        the nodes that can vote
     /// @param isLastResort nodes that are chosen only if there are too few others

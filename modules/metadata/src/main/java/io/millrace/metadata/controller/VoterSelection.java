@@ -103,7 +103,8 @@ public final class VoterSelection {
     }
 
     private boolean isDown(Node node) {
-        return node.id() != leader && (node.isFenced() || absences.unresponsive().contains(node.id()));
+        return node.id() != leader
+                && (node.isFenced() || absences.unresponsive().contains(node.id()));
     }
 
     /// The odd sets of voters that are one or two nodes closer to `target`, and whose size is not farther from it.
@@ -143,9 +144,7 @@ public final class VoterSelection {
     /// The current voters if one of them can take over from the leader, else these and another node.
     private List<Integer> withSuccessor() {
         var voters = new TreeSet<>(nodes(current).map(Node::id).toList());
-        var successors = image.nodes().stream()
-                .filter(this::isSuccessor)
-                .toList();
+        var successors = image.nodes().stream().filter(this::isSuccessor).toList();
         if (!successors.isEmpty() && successors.stream().noneMatch(node -> voters.contains(node.id())))
             voters.add(TargetVoters.among(successors, _ -> false).getFirst().id());
         return List.copyOf(voters);

@@ -23,15 +23,20 @@ public record ClockSkew(long aheadMs, int reference) {
     /// By default, a leader refuses records that are an hour ahead of it. A smaller skew is not worth a replica.
     private static final long SEVERE_MS = 55 * MINUTE_MS;
 
-    /// The clocks that differ from the majority, by node id. Without a majority, all clocks that differ from another.
+    /// The clocks that differ from the majority, by node id. Without a majority, all clocks that differ from
+    /// another.
     ///
     /// @param clocksMs  the known clocks at one moment, by node id
     /// @param nodeCount includes the nodes whose clocks are unknown
     static SortedMap<Integer, ClockSkew> find(SortedMap<Integer, Long> clocksMs, int nodeCount) {
         if (clocksMs.isEmpty()) return Collections.emptySortedMap();
-        var sorted = clocksMs.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList();
+        var sorted = clocksMs.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .toList();
         long medianMs = sorted.get(sorted.size() / 2).getValue();
-        long agreeing = clocksMs.values().stream().filter(ms -> Math.abs(ms - medianMs) <= TOLERANCE_MS).count();
+        long agreeing = clocksMs.values().stream()
+                .filter(ms -> Math.abs(ms - medianMs) <= TOLERANCE_MS)
+                .count();
         var earliest = sorted.getFirst();
         var latest = sorted.getLast();
         var skews = new TreeMap<Integer, ClockSkew>();

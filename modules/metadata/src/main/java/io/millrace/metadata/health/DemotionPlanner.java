@@ -76,8 +76,8 @@ public final class DemotionPlanner {
         return confirmationMs + (isDoubtful ? ErraticLinks.LASTING_MS : 0);
     }
 
-    /// Whether all complaints about the node concern its link to one other node, and load may explain them: a machine
-    /// is busy, or the link is only slow while one of its ends has just started.
+    /// Whether all complaints about the node concern its link to one other node, and load may explain them: a
+    /// machine is busy, or the link is only slow while one of its ends has just started.
     private boolean hasOneDoubtfulWitness(int node, List<Complaint> complaints, Map<Integer, HealthReport> reports) {
         var ends = new TreeSet<Integer>();
         boolean isOnlySlow = true;

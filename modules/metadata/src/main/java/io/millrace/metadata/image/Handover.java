@@ -6,11 +6,12 @@ import java.util.function.IntPredicate;
 
 /// The handover from a leader that has resigned to a demoted follower, which has to join the ISR first.
 ///
-/// @param successors the nodes that were demoted at the beginning. They still count if their demotion ends meanwhile
+/// @param successors the nodes that were demoted at the beginning. They still count if their demotion ends
+///                   meanwhile
 public record Handover(int leader, List<Integer> successors) {
 
-    /// After this time the leader gives up: the follower may be unreachable, or far behind. The whole stop has to fit
-    /// into the ten seconds after which Docker kills a container.
+    /// After this time the leader gives up: the follower may be unreachable, or far behind. The whole stop has to
+    /// fit into the ten seconds after which Docker kills a container.
     public static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     /// The handover of a node that is about to resign.

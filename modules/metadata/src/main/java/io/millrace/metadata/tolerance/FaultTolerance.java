@@ -80,12 +80,14 @@ public final class FaultTolerance {
         for (int node : rackByNode.keySet()) {
             var loss = Loss.of(node);
             if (!loss.and(absent).keepsMajority(voters))
-                risks.of(Reason.NO_MAJORITY, remedies.forVoters(voters, loss, false)).addNode(node);
+                risks.of(Reason.NO_MAJORITY, remedies.forVoters(voters, loss, false))
+                        .addNode(node);
         }
         for (var rack : racks) {
             var loss = lossOf(rack);
             if (!loss.and(absent).keepsMajority(voters))
-                risks.of(Reason.NO_MAJORITY, remedies.forVoters(voters, loss, true)).addRack(rack);
+                risks.of(Reason.NO_MAJORITY, remedies.forVoters(voters, loss, true))
+                        .addRack(rack);
             else if (!loss.and(absent).and(withoutRack).keepsMajority(voters))
                 risks.of(Reason.UNKNOWN_RACK, Remedy.SET_RACKS).addRack(rack);
         }
@@ -93,7 +95,8 @@ public final class FaultTolerance {
 
     private void check(ReplicaSet replicas, PartitionGroup partitions, List<String> allRacks) {
         if (!keepsWritable(replicas, Loss.NONE))
-            risks.of(Reason.ALREADY_UNWRITABLE, remedies.forReplicas(replicas, Loss.NONE)).add(partitions);
+            risks.of(Reason.ALREADY_UNWRITABLE, remedies.forReplicas(replicas, Loss.NONE))
+                    .add(partitions);
         for (int node : replicas.complete()) {
             var loss = Loss.of(node);
             if (isHarmed(replicas, loss)) riskOf(replicas, loss).add(partitions).addNode(node);

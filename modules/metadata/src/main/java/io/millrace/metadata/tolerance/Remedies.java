@@ -51,7 +51,8 @@ final class Remedies {
                 .filter(node -> VoterSelection.isCandidate(image, node.id()))
                 .toList();
         brokers = Layout.of(image.brokers());
-        activeBrokers = Layout.of(image.brokers().stream().filter(Node::isActive).toList());
+        activeBrokers =
+                Layout.of(image.brokers().stream().filter(Node::isActive).toList());
         candidates = Layout.of(mayVote);
         activeCandidates = Layout.of(mayVote.stream().filter(Node::isActive).toList());
     }
@@ -68,7 +69,8 @@ final class Remedies {
 
     Remedy forReplicas(ReplicaSet replicas, Loss loss) {
         if (loss.keepsWritable(replicas.target(), replicas.targetMinInSync())) {
-            boolean isCatchingUp = !replicas.inSync().isEmpty() && replicas.target().stream().allMatch(this::isActive);
+            boolean isCatchingUp =
+                    !replicas.inSync().isEmpty() && replicas.target().stream().allMatch(this::isActive);
             return isCatchingUp ? Remedy.WAIT : Remedy.RESTORE_NODES;
         }
         int count = replicas.target().size();

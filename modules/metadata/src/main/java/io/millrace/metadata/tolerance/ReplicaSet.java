@@ -40,12 +40,15 @@ record ReplicaSet(
         int minInSync = MinInSyncReplicas.of(image, topic, state);
         var complete = state.eligibleLeaders().isEmpty()
                 ? state.inSync()
-                : Stream.concat(state.inSync().stream(), state.eligibleLeaders().stream()).toList();
+                : Stream.concat(state.inSync().stream(), state.eligibleLeaders().stream())
+                        .toList();
         return new ReplicaSet(
                 state.hasLeader() ? state.inSync() : List.of(),
                 minInSync,
                 complete,
                 state.target(),
-                state.isReassigning() ? MinInSyncReplicas.of(image, topic, state.target().size()) : minInSync);
+                state.isReassigning()
+                        ? MinInSyncReplicas.of(image, topic, state.target().size())
+                        : minInSync);
     }
 }

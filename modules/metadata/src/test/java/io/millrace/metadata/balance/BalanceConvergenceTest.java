@@ -85,8 +85,13 @@ final class BalanceConvergenceTest {
     private static void checkRacks(TestLayout layout) {
         var image = layout.image();
         for (var state : layout.partitions()) {
-            var racks = state.replicas().stream().map(id -> image.node(id).orElseThrow().rack()).toList();
-            int most = racks.stream().mapToInt(rack -> Collections.frequency(racks, rack)).max().orElseThrow();
+            var racks = state.replicas().stream()
+                    .map(id -> image.node(id).orElseThrow().rack())
+                    .toList();
+            int most = racks.stream()
+                    .mapToInt(rack -> Collections.frequency(racks, rack))
+                    .max()
+                    .orElseThrow();
             for (var node : image.nodes())
                 if (node.isActive() && !state.replicas().contains(node.id()))
                     assertTrue(Collections.frequency(racks, node.rack()) >= most - 1, () -> racks + " of " + state);

@@ -1,10 +1,10 @@
 package io.millrace.metadata.balance;
 
-import io.millrace.model.balance.Move;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Split;
+import io.millrace.model.balance.Move;
 import io.millrace.model.balance.MoveReason;
 import java.util.List;
 import java.util.Set;
@@ -223,7 +223,9 @@ final class BalancePlannerTest {
     void noRackKeepsThreeOfFiveReplicas() {
         var layout = inRacks("aaabcc");
         layout.addTopic("orders", List.of(1, 2, 3, 4, 5));
-        assertEquals(List.of(List.of(1, 2, 6, 4, 5)), layout.plan(9).stream().map(Move::to).toList());
+        assertEquals(
+                List.of(List.of(1, 2, 6, 4, 5)),
+                layout.plan(9).stream().map(Move::to).toList());
     }
 
     @Test

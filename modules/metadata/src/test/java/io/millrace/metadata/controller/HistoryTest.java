@@ -98,7 +98,8 @@ class HistoryTest {
         assertTrue(epoch(corrected) > epoch(wrong));
         assertTrue(epoch(wrong) > epoch(start(snapshot, Cause.RESTART, 24 * 60)));
         assertTrue(epoch(start(snapshot, Cause.RESTART, minute + 10)) > epoch(wrong));
-        long skippedIds = History.of(corrected).firstProducerId() - History.of(snapshot).firstProducerId();
+        long skippedIds =
+                History.of(corrected).firstProducerId() - History.of(snapshot).firstProducerId();
         assertTrue(skippedIds < 1L << 36, "the ids stay in the range of the cluster");
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.VoterSelection.Absences;
 import static io.millrace.model.NodeRoles.BROKER;
 import static io.millrace.model.NodeRoles.COMBINED;
 import static io.millrace.model.NodeRoles.CONTROLLER;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.controller.VoterSelection.Absences;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.placement.NodeSettings;

@@ -1,16 +1,16 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.VoterSelection.Absences;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.stream.Collectors;
-import java.util.Collections;
-import java.util.Random;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
+import io.millrace.metadata.controller.VoterSelection.Absences;
 import io.millrace.metadata.image.ConfigResource;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -172,7 +172,12 @@ class VoterSelectionTest {
             for (int i = 1; i < steps.size(); i++) {
                 var before = steps.get(i - 1);
                 var after = steps.get(i);
-                assertEquals(2, before.size() + after.size() - 2 * before.stream().filter(after::contains).count(), message);
+                assertEquals(
+                        2,
+                        before.size()
+                                + after.size()
+                                - 2 * before.stream().filter(after::contains).count(),
+                        message);
                 assertTrue(after.size() >= Math.min(before.size(), target.size()), message);
                 assertTrue(survivesAnyRack(after, racks) || !survivesAnyRack(before, racks), message);
             }

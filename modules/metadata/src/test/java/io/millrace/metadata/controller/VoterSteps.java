@@ -21,7 +21,11 @@ final class VoterSteps {
             if (next.equals(steps.getLast())) return steps;
             assertFalse(steps.contains(next), () -> "the votes move in a circle: " + steps);
             if (!next.contains(leader))
-                leader = next.stream().filter(id -> VoterSelection.isCandidate(image, id) && image.node(id).isPresent()).findFirst().orElseThrow();
+                leader = next.stream()
+                        .filter(id -> VoterSelection.isCandidate(image, id)
+                                && image.node(id).isPresent())
+                        .findFirst()
+                        .orElseThrow();
             steps.add(next);
         }
     }

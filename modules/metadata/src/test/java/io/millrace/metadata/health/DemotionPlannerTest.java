@@ -217,7 +217,9 @@ class DemotionPlannerTest {
     }
 
     private List<String> skews() {
-        return observations.clockSkews(nowMs).values().stream().map(ClockSkew::evidence).toList();
+        return observations.clockSkews(nowMs).values().stream()
+                .map(ClockSkew::evidence)
+                .toList();
     }
 
     @Test

@@ -129,7 +129,9 @@ class FaultToleranceTest {
     void silentAndRemovedVotersDoNotCount() {
         cluster("---", "129");
         assertRisks("no-majority [1, 2] [] wait");
-        assertEquals(ids("13"), FaultTolerance.of(image(), ids("123"), ids("2")).report().criticalNodes());
+        assertEquals(
+                ids("13"),
+                FaultTolerance.of(image(), ids("123"), ids("2")).report().criticalNodes());
     }
 
     @Test
@@ -190,7 +192,9 @@ class FaultToleranceTest {
         CpuTime.assertAtMost(Duration.ofSeconds(20), () -> {
             var report = FaultTolerance.of(image).report();
             assertEquals(100_000, report.risks().getLast().partitions());
-            assertEquals(List.of("topic-0", "topic-1", "topic-10"), report.risks().getLast().topics());
+            assertEquals(
+                    List.of("topic-0", "topic-1", "topic-10"),
+                    report.risks().getLast().topics());
             assertTrue(ToleranceCodec.encode(report).length < 1_000);
         });
     }
@@ -199,7 +203,11 @@ class FaultToleranceTest {
         var report = report();
         var risks = report.risks().stream()
                 .map(risk -> "%s %s %s %s"
-                        .formatted(risk.reason().format(), risk.nodes(), risk.racks(), risk.remedy().format()));
+                        .formatted(
+                                risk.reason().format(),
+                                risk.nodes(),
+                                risk.racks(),
+                                risk.remedy().format()));
         assertEquals(List.of(expected), risks.toList());
         assertEquals(report, ToleranceCodec.decode(ByteBuffer.wrap(ToleranceCodec.encode(report))));
     }
@@ -215,7 +223,8 @@ class FaultToleranceTest {
 
     private void change(String nodes, UnaryOperator<Node> change) {
         for (int id : ids(nodes))
-            records.add(new MetadataRecord.NodeRegistered(change.apply(image().node(id).orElseThrow())));
+            records.add(new MetadataRecord.NodeRegistered(
+                    change.apply(image().node(id).orElseThrow())));
     }
 
     private void topic(String name, String replicas) {

@@ -29,7 +29,9 @@ public record ToleranceReport(List<Integer> nodes, List<String> racks, List<Risk
         if (racks.isEmpty()) return Optional.empty();
         if (criticalRacks().isEmpty()) return Optional.of(true);
         boolean isCertain = isUnwritable()
-                || risks.stream().anyMatch(risk -> risk.reason() != Reason.UNKNOWN_RACK && !risk.racks().isEmpty());
+                || risks.stream()
+                        .anyMatch(risk -> risk.reason() != Reason.UNKNOWN_RACK
+                                && !risk.racks().isEmpty());
         return isCertain ? Optional.of(false) : Optional.empty();
     }
 
@@ -46,13 +48,19 @@ public record ToleranceReport(List<Integer> nodes, List<String> racks, List<Risk
     /// The same report without the names of hidden topics.
     public ToleranceReport showing(Predicate<String> isVisible) {
         var shown = risks.stream()
-                .map(risk -> risk.withTopics(risk.topics().stream().filter(isVisible).toList()));
+                .map(risk ->
+                        risk.withTopics(risk.topics().stream().filter(isVisible).toList()));
         return new ToleranceReport(nodes, racks, shown.toList());
     }
 
     private <T> List<T> critical(List<T> all, Function<Risk, List<T>> named) {
         if (isUnwritable()) return all;
-        return risks.stream().map(named).flatMap(List::stream).distinct().sorted().toList();
+        return risks.stream()
+                .map(named)
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private boolean isUnwritable() {

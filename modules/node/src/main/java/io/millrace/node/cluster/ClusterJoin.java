@@ -85,7 +85,9 @@ final class ClusterJoin {
     private static void checkAdvertisedAddress(HostPort memberAddress, HostPort advertisedAddress)
             throws StartupException {
         if (memberAddress.isLoopback() || !advertisedAddress.isLoopback()) return;
-        if (PeerList.resolve(memberAddress).filter(InetAddress::isLoopbackAddress).isPresent()) return;
+        if (PeerList.resolve(memberAddress)
+                .filter(InetAddress::isLoopbackAddress)
+                .isPresent()) return;
         throw StartupException.of(
                 "the node at %s advertises %s, which is reachable from its own machine only: restart it with --listen %s:9092 (it keeps its data), then start this node again"
                         .formatted(memberAddress, advertisedAddress, memberAddress.host()));

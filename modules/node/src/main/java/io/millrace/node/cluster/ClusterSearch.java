@@ -131,19 +131,26 @@ public final class ClusterSearch {
             throws StartupException, InterruptedException, IOException {
         var channels = ClusterJoin.channels(loops, key);
         var recognition = new SelfRecognition(
-                config, ownAnswer(), address -> PeerAnswer.askAll(List.of(address), channels, loops.get(0)).values());
+                config,
+                ownAnswer(),
+                address -> PeerAnswer.askAll(List.of(address), channels, loops.get(0))
+                        .values());
         Map<HostPort, PeerAnswer> previous = Map.of();
         long changedNs = clock.monotonicNs();
         for (int round = 0; ; round++) {
             if (round == 0) awaitVisitor(interval);
             else pause.sleep(interval);
-            var published = formation.peers().unresolved().stream().filter(PeerList::isLocal).toList();
+            var published = formation.peers().unresolved().stream()
+                    .filter(PeerList::isLocal)
+                    .toList();
             var answers = PeerAnswer.askAll(formation.peers().others(), channels, loops.get(0));
             boolean hasChanged = !answers.equals(previous);
             if (hasChanged) changedNs = clock.monotonicNs();
             previous = Map.copyOf(answers);
             var unchanged = Duration.ofNanos(clock.monotonicNs() - changedNs);
-            var self = recognition.find(answers, unchanged).filter(_ -> formation.peers().self() == null);
+            var self = recognition
+                    .find(answers, unchanged)
+                    .filter(_ -> formation.peers().self() == null);
             self.ifPresent(answers::remove);
             // an outdated host name can lead to this node
             answers.replaceAll((_, answer) -> answer.equals(ownAnswer()) ? new PeerAnswer.Silent() : answer);
@@ -160,7 +167,9 @@ public final class ClusterSearch {
 
     /// Takes a name of this machine at which no other node answers, as if it had been published before the start.
     private boolean moveToOneOf(List<HostPort> published, Map<HostPort, PeerAnswer> answers) {
-        var free = published.stream().filter(address -> answers.get(address) instanceof PeerAnswer.Silent).findFirst();
+        var free = published.stream()
+                .filter(address -> answers.get(address) instanceof PeerAnswer.Silent)
+                .findFirst();
         // A node with a listener of its own does not move, so only a handshake can show that a name leads to it.
         if (free.isEmpty() || config.hasClusterListener()) return false;
         formation = formation.at(free.get());

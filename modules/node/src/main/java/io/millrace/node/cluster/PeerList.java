@@ -58,7 +58,8 @@ public record PeerList(List<HostPort> addresses, @Nullable HostPort self, List<H
         if (self != null || settings.apply(ServerSettings.PROCESS_ROLES.name()).equals("broker"))
             return new PeerList(all, self);
         withoutId.removeIf(address -> !own.isEmpty() && own.stream().noneMatch(each -> each.port() == address.port()));
-        var unresolved = withoutId.stream().filter(address -> resolve(address).isEmpty()).toList();
+        var unresolved =
+                withoutId.stream().filter(address -> resolve(address).isEmpty()).toList();
         return withoutId.stream()
                 .filter(address -> isNameOf(address, own))
                 .findFirst()

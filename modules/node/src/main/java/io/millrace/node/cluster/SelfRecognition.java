@@ -35,7 +35,10 @@ record SelfRecognition(NodeConfig config, PeerAnswer.Empty own, Probe probe) {
         // a node that has another address may have been reached by an outdated name, whose owner goes first
         if (config.hasAdvertisedClusterAddress() && unchanged.compareTo(Formation.SILENCE) < 0) return Optional.empty();
         // A single address of another machine may be a load balancer that sends each node back to itself.
-        return answers.keySet().stream().filter(address -> own.equals(answers.get(address))).filter(address -> answers.size() > 1 || PeerList.isLocal(address)).findFirst();
+        return answers.keySet().stream()
+                .filter(address -> own.equals(answers.get(address)))
+                .filter(address -> answers.size() > 1 || PeerList.isLocal(address))
+                .findFirst();
     }
 
     /// Whether an address also leads elsewhere, as that of a load balancer does.

@@ -1,6 +1,5 @@
 package io.millrace.node.cluster;
 
-import java.util.function.Supplier;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.controller.ControllerCommand;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,13 @@ public final class StartSteps {
 
     /// @param current the metadata of the quorum, with the registration
     /// @param logged  reads the metadata in the Raft log of this node; the empty image if there is none
-    public StartSteps(int node, Uuid incarnation, RecoveryFiles files, LogDirectories directories, ClusterImage current, Supplier<ClusterImage> logged)
+    public StartSteps(
+            int node,
+            Uuid incarnation,
+            RecoveryFiles files,
+            LogDirectories directories,
+            ClusterImage current,
+            Supplier<ClusterImage> logged)
             throws IOException {
         this.files = files;
         this.directories = directories;

@@ -58,8 +58,8 @@ public final class OwnCertificate {
 
     private final Clock clock;
 
-    /// Of the file; null after a failed renewal. This and the next field are guarded by this object: the main thread
-    /// and the thread that renews the certificate share them.
+    /// Of the file; null after a failed renewal. This and the next field are guarded by this object: the main
+    /// thread and the thread that renews the certificate share them.
     private @Nullable ValidityPeriod period;
 
     private long lastAttemptNs;
@@ -142,7 +142,9 @@ public final class OwnCertificate {
         var subject =
                 existing.map(key -> CertificateSubject.of(key.certificate())).orElseGet(this::newSubject);
         EditableFile.replace(
-                new LocalDisk(), file, authority.issue(subject, next.start(), next.end()).toPem());
+                new LocalDisk(),
+                file,
+                authority.issue(subject, next.start(), next.end()).toPem());
         LOG.info("issued the certificate {} for {}", file, String.join(", ", subject.hosts()));
     }
 

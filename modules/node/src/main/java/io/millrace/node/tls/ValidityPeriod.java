@@ -8,8 +8,8 @@ import java.time.Instant;
 
 /// When the [OwnCertificate] of a node is valid.
 ///
-/// If the clock disagrees with a certificate, nothing tells which of them is wrong. So the next certificate is valid
-/// in both cases.
+/// If the clock disagrees with a certificate, nothing tells which of them is wrong. So the next certificate is
+/// valid in both cases.
 record ValidityPeriod(Instant start, Instant end) {
 
     private static final Duration VALIDITY = Duration.ofDays(365);
@@ -19,7 +19,9 @@ record ValidityPeriod(Instant start, Instant end) {
     private static final Duration MAX_LENGTH = Duration.ofDays(825);
 
     static ValidityPeriod of(X509Certificate certificate) {
-        return new ValidityPeriod(certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+        return new ValidityPeriod(
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
     }
 
     /// The period of a first certificate.

@@ -126,7 +126,8 @@ class ClusterSearchTest {
     @Test
     void aNodeKnowsItselfByTheHandshake() throws Exception {
         var alias = new HostPort("localhost", address.port());
-        var decided = impatientSearch(address, new PeerList(List.of(alias), null)).run(Duration.ZERO);
+        var decided =
+                impatientSearch(address, new PeerList(List.of(alias), null)).run(Duration.ZERO);
 
         assertTrue(decided.isNewCluster());
         assertEquals(alias, decided.peers().self());
@@ -145,7 +146,8 @@ class ClusterSearchTest {
     @Test
     void aLoadBalancerOrAnOutdatedNameIsNotTakenForThisNode() throws Exception {
         var own = new PeerAnswer.Empty("own", "");
-        var answers = List.<PeerAnswer>of(own, own, new PeerAnswer.Empty("other", "")).iterator();
+        var answers =
+                List.<PeerAnswer>of(own, own, new PeerAnswer.Empty("other", "")).iterator();
         var config = NodeConfig.of(Map.of("cluster.advertise", "127.0.0.2:9093"));
         var recognition = new SelfRecognition(config, own, _ -> List.of(answers.next()));
 
@@ -159,7 +161,8 @@ class ClusterSearchTest {
         var own = new PeerAnswer.Empty("own", "");
         var recognition = new SelfRecognition(NodeConfig.of(Map.of()), own, _ -> List.of(own));
 
-        assertEquals(Optional.empty(), recognition.find(Map.of(new HostPort("192.0.2.1", 9093), own), Formation.SILENCE));
+        assertEquals(
+                Optional.empty(), recognition.find(Map.of(new HostPort("192.0.2.1", 9093), own), Formation.SILENCE));
     }
 
     /// Fails instead of waiting for ever.

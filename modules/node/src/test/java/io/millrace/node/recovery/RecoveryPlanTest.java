@@ -119,7 +119,13 @@ class RecoveryPlanTest {
 
     @Test
     void aFormerVoterMakesNoMajorityWithTheVotersOfItsOldLog() throws RecoveryException {
-        var current = new SurvivorReport(3, Generation.ORIGINAL, false, true, List.of(3, 4, 5), voter(3, 4, 50).metadata());
+        var current = new SurvivorReport(
+                3,
+                Generation.ORIGINAL,
+                false,
+                true,
+                List.of(3, 4, 5),
+                voter(3, 4, 50).metadata());
         assertEquals(3, chosenVoter(voter(1, 3, 40), voter(2, 3, 40), current));
     }
 

@@ -153,7 +153,8 @@ class OwnCertificateTest {
 
     /// Of the certificate and of its authority.
     private List<ValidityPeriod> periods() throws Exception {
-        var chain = CertifiedKey.parse(Files.readString(OwnCertificate.file(dir))).chain();
+        var chain =
+                CertifiedKey.parse(Files.readString(OwnCertificate.file(dir))).chain();
         return chain.stream().map(ValidityPeriod::of).toList();
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.quorum.ratis;
 
-import org.apache.ratis.server.protocol.TermIndex;
 import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.SkippedTerms;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,12 +66,14 @@ final class RatisFirstElection {
         }
     }
 
-    /// A voter with an older disk refuses a candidate that has got its vote since then. The candidate need not wait
-    /// for that voter, and must not: together with former voters, it could be elected first.
+    /// A voter with an older disk refuses a candidate that has got its vote since then. The candidate need not
+    /// wait for that voter, and must not: together with former voters, it could be elected first.
     private static boolean isBehind(RequestVoteReplyProto response, RequestVoteRequestProto request) {
         return response.getLastEntry().getTerm() > 0
                 && response.getTerm() <= request.getCandidateTerm()
-                && TermIndex.valueOf(response.getLastEntry()).compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) < 0;
+                && TermIndex.valueOf(response.getLastEntry())
+                                .compareTo(TermIndex.valueOf(request.getCandidateLastEntry()))
+                        < 0;
     }
 
     private static RequestVoteReplyProto refusal(RequestVoteReplyProto response, long term) {

@@ -1,6 +1,5 @@
 package io.millrace.quorum.ratis;
 
-import java.util.OptionalInt;
 import io.millrace.model.Promise;
 import io.millrace.model.system.Errno;
 import io.millrace.quorum.MetadataLog;
@@ -17,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;

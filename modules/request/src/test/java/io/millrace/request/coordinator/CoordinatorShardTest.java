@@ -114,6 +114,8 @@ class CoordinatorShardTest {
 
         var read = partition.read(new ReadContext.Local(), 0, 1, true);
 
-        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, assertInstanceOf(ReadResult.Refused.class, read).code());
+        assertEquals(
+                Errors.NOT_LEADER_OR_FOLLOWER,
+                assertInstanceOf(ReadResult.Refused.class, read).code());
     }
 }

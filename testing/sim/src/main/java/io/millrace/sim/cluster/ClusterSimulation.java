@@ -114,7 +114,9 @@ public final class ClusterSimulation implements Simulation {
             this.timers = hasExpiry ? Timers.drawShort(random) : Timers.LONG;
         }
         this.hasQueue = spec == null ? scenario == ClusterScenario.QUEUES : spec.mix() == TieredWorkloads.Mix.QUEUE;
-        this.changesClocks = hasExpiry ? random.nextBoolean() : !hasQueue && scenario != ClusterScenario.DELAYS && scenario != ClusterScenario.ZONES;
+        this.changesClocks = hasExpiry
+                ? random.nextBoolean()
+                : !hasQueue && scenario != ClusterScenario.DELAYS && scenario != ClusterScenario.ZONES;
         this.simulation = new SimulationContext(random.split(), trace);
         int size = spec != null ? spec.nodeCount() : drawSize();
         this.nextClientHost = Math.max(FIRST_CLIENT_HOST, size + 1);
@@ -329,7 +331,8 @@ public final class ClusterSimulation implements Simulation {
     private boolean haveAllCopies() {
         return invariantChecker.latestImage().topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .allMatch(state -> !state.isReassigning() && state.inSync().size() >= Math.min(MIN_COPIES, nodes.size()));
+                .allMatch(
+                        state -> !state.isReassigning() && state.inSync().size() >= Math.min(MIN_COPIES, nodes.size()));
     }
 
     private SimKafkaClient newClient() {

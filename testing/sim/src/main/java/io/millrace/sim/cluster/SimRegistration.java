@@ -1,8 +1,8 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.NodeRoles;
 import io.millrace.net.Loop;
@@ -14,7 +14,6 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.Quorum;
 import io.millrace.sim.InvariantViolation;
-import io.millrace.sim.host.Host;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -82,7 +81,15 @@ final class SimRegistration {
                     var directories = running.logDirectories();
                     quorum.peers().startHeartbeats(running.incarnation(), directories::status);
                     directories.onRegistered();
-                    advance(new StartSteps(node.id(), running.incarnation(), files, directories, quorum.image(), this::loggedImage), next);
+                    advance(
+                            new StartSteps(
+                                    node.id(),
+                                    running.incarnation(),
+                                    files,
+                                    directories,
+                                    quorum.image(),
+                                    this::loggedImage),
+                            next);
                 }));
     }
 
@@ -141,7 +148,9 @@ final class SimRegistration {
     private ClusterImage loggedImage() {
         var log = node.voterStorage();
         try {
-            return log.isEmpty() ? ClusterImage.EMPTY : node.host().simulation().raft().imageOf(log);
+            return log.isEmpty()
+                    ? ClusterImage.EMPTY
+                    : node.host().simulation().raft().imageOf(log);
         } catch (IOException e) {
             throw new InvariantViolation("M1", "the metadata log of node %d cannot be read".formatted(node.id()), e);
         }

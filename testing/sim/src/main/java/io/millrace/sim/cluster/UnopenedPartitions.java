@@ -29,7 +29,8 @@ final class UnopenedPartitions {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 var id = new PartitionId(topic.id(), index);
                 if (wasOpen.test(id)) continue;
-                int minInSync = MinInSyncReplicas.of(image, topic.name(), topic.partitions().get(index));
+                int minInSync = MinInSyncReplicas.of(
+                        image, topic.name(), topic.partitions().get(index));
                 boolean depends = minInSync == 1 || InvariantChecker.isInPageCache(topic.name(), image);
                 dependsOnOneDisk.merge(id, depends, Boolean::logicalOr);
             }

@@ -1,20 +1,20 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.quorum.Quorum;
-import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.PartitionState;
-import io.millrace.metadata.image.Node;
-import io.millrace.metadata.image.MinInSyncReplicas;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.controller.NodeCommand;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MinInSyncReplicas;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.tolerance.FaultTolerance;
+import io.millrace.quorum.Quorum;
 import io.millrace.sim.InvariantViolation;
-import io.millrace.sim.workload.WorkloadContext;
-import io.millrace.sim.workload.Workloads;
-import io.millrace.sim.workload.Workload;
-import io.millrace.sim.workload.WriteDeadlines;
 import io.millrace.sim.client.Timeline;
 import io.millrace.sim.host.SimulationContext;
-import io.millrace.config.ServerSettings;
+import io.millrace.sim.workload.Workload;
+import io.millrace.sim.workload.WorkloadContext;
+import io.millrace.sim.workload.Workloads;
+import io.millrace.sim.workload.WriteDeadlines;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 /// The course of [ClusterScenario#ZONES]: nodes join uneven racks in any order, and then nodes and racks are lost,
 /// come back or are replaced. Clients reach all nodes that run.
 ///
-/// Invariants: the cluster survives whatever [FaultTolerance] says that it survives (Z1), a settled cluster in three
-/// racks says so for each rack (Z2), and a restart moves no vote (Z3).
+/// Invariants: the cluster survives whatever [FaultTolerance] says that it survives (Z1), a settled cluster in
+/// three racks says so for each rack (Z2), and a restart moves no vote (Z3).
 final class ZonesRun {
 
     private static final int GRACE_MS = 5_000;
@@ -77,7 +77,8 @@ final class ZonesRun {
         Collections.shuffle(shuffled, random);
         for (int i = 0; i < shuffled.size(); i++)
             shuffled.get(i).setRack("rack " + (i < count ? i : random.nextInt(1 + random.nextInt(count))));
-        simulation.trace(() -> "the nodes are in " + nodes.stream().map(ClusterNode::rack).toList());
+        simulation.trace(() ->
+                "the nodes are in " + nodes.stream().map(ClusterNode::rack).toList());
     }
 
     /// Begins when the first node runs, and ends when all nodes have joined. Returns the workloads, which have yet
@@ -122,7 +123,8 @@ final class ZonesRun {
         node.shutDown();
         await("L3", "a node has stopped", () -> node.runningProcess() == null);
         if (timeline.runUntil(QUIET_MS, () -> !image().properties().voters().equals(voters)))
-            throw new InvariantViolation("Z3", "the restart of node %d has moved a vote: %s".formatted(node.id(), this));
+            throw new InvariantViolation(
+                    "Z3", "the restart of node %d has moved a vote: %s".formatted(node.id(), this));
         node.start();
     }
 
@@ -161,7 +163,10 @@ final class ZonesRun {
         boolean isSilent = random.nextBoolean();
         var ids = victims.stream().map(ClusterNode::id).toList();
         var loss = "the %s of nodes %s, with the voters %s"
-                .formatted(isSilent ? "isolation" : "end", ids, image().properties().voters());
+                .formatted(
+                        isSilent ? "isolation" : "end",
+                        ids,
+                        image().properties().voters());
         simulation.trace(() -> loss + (isPromised ? "" : ", which is not survived"));
         if (isPromised && random.nextBoolean()) simulation.raft().backOffElections();
         lostNodes.addAll(ids);
@@ -227,7 +232,9 @@ final class ZonesRun {
     void settle() {
         await("Z2", "the cluster survives what it could", () -> {
             var voters = image().properties().voters();
-            return !timeline.runUntil(QUIET_MS, () -> !isSettled() || !image().properties().voters().equals(voters));
+            return !timeline.runUntil(
+                    QUIET_MS,
+                    () -> !isSettled() || !image().properties().voters().equals(voters));
         });
     }
 
@@ -270,6 +277,7 @@ final class ZonesRun {
     public String toString() {
         var states = image().nodes().stream().map(node -> node.id() + " in " + node.rack() + " " + node.state());
         var replicas = partitions().map(state -> state.inSync() + " of " + state.replicas());
-        return "nodes %s, voters %s, in sync %s".formatted(states.toList(), image().properties().voters(), replicas.toList());
+        return "nodes %s, voters %s, in sync %s"
+                .formatted(states.toList(), image().properties().voters(), replicas.toList());
     }
 }

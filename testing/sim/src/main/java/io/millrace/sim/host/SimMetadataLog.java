@@ -1,6 +1,5 @@
 package io.millrace.sim.host;
 
-import java.util.OptionalInt;
 import io.millrace.model.Promise;
 import io.millrace.quorum.DivergedLogException;
 import io.millrace.quorum.FirstElection;
@@ -9,6 +8,7 @@ import io.millrace.sim.InvariantViolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -180,7 +180,8 @@ final class SimMetadataLog implements MetadataLog {
 
     /// Restarts the election timer with a random timeout.
     void restartElectionTimer() {
-        restartElectionTimer(backoffFactor * (MIN_ELECTION_TIMEOUT_MS + process.random().nextInt(MIN_ELECTION_TIMEOUT_MS)));
+        restartElectionTimer(
+                backoffFactor * (MIN_ELECTION_TIMEOUT_MS + process.random().nextInt(MIN_ELECTION_TIMEOUT_MS)));
     }
 
     /// Raises the election timeout until the leader is known to be gone.
@@ -193,7 +194,9 @@ final class SimMetadataLog implements MetadataLog {
     public OptionalInt overdueLeader() {
         boolean isOverdue = nowNs() - lastContactNs > TimeUnit.MILLISECONDS.toNanos(2L * MIN_ELECTION_TIMEOUT_MS);
         // A candidate of Ratis has no leader. Without a backoff, this voter would be a candidate by now.
-        return backoffFactor > 1 && isOverdue && leader != NO_LEADER && leader != node() ? OptionalInt.of(leader) : OptionalInt.empty();
+        return backoffFactor > 1 && isOverdue && leader != NO_LEADER && leader != node()
+                ? OptionalInt.of(leader)
+                : OptionalInt.empty();
     }
 
     /// Whether the election timer has expired.

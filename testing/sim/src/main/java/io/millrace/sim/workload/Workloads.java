@@ -134,7 +134,8 @@ public final class Workloads {
     public static List<Workload> drawWithTimedWrites(WorkloadContext context, WriteDeadlines deadlines) {
         var random = context.random();
         var workloads = new ArrayList<Workload>();
-        if (!context.isGrowing() && context.nodes() > 3 && random.nextBoolean()) workloads.add(new ReassignmentWorkload(context, true));
+        if (!context.isGrowing() && context.nodes() > 3 && random.nextBoolean())
+            workloads.add(new ReassignmentWorkload(context, true));
         workloads.add(TimedWrites.ofNewTopic(context, deadlines));
         switch (random.nextInt(16)) {
             case 0, 1 ->

@@ -40,7 +40,10 @@ class BusyMachineTest {
             setPaused(cluster.nodes, false);
             runWithoutFencing(cluster, 3_000);
         }
-        cluster.await("a lasting fault is worked around", 7_000, () -> cluster.registration(subject).isDemoted());
+        cluster.await(
+                "a lasting fault is worked around",
+                7_000,
+                () -> cluster.registration(subject).isDemoted());
     }
 
     @Test

@@ -22,7 +22,12 @@ class ReturningVoterTest {
 
         awaitReturn();
 
-        assertEquals(List.of(), site.files(1).stream().map(Path::toString).filter(file -> file.contains("-stray")).toList());
+        assertEquals(
+                List.of(),
+                site.files(1).stream()
+                        .map(Path::toString)
+                        .filter(file -> file.contains("-stray"))
+                        .toList());
     }
 
     @Test
@@ -60,8 +65,10 @@ class ReturningVoterTest {
     private void loseFirstNode() {
         cluster.kill(1);
         sites.untilEquals(List.of(2, 3, 4), this::voters);
-        sites.until("its replicas have moved", () -> site.image().topic("orders").orElseThrow().partitions().stream()
-                .noneMatch(state -> state.replicas().contains(1)));
+        sites.until(
+                "its replicas have moved",
+                () -> site.image().topic("orders").orElseThrow().partitions().stream()
+                        .noneMatch(state -> state.replicas().contains(1)));
         cluster.write("orders", 0, "meanwhile");
     }
 

@@ -21,19 +21,28 @@ class UnopenedPartitionTest {
         var checker = new InvariantChecker(cluster.nodes);
         cluster.simulation.setObserver(checker);
         cluster.node(5).host().kill();
-        cluster.await("node 5 is fenced", TIMEOUT_MS, () -> cluster.registration(5).isFenced());
+        cluster.await(
+                "node 5 is fenced", TIMEOUT_MS, () -> cluster.registration(5).isFenced());
         cluster.node(4).host().loseDisk();
         cluster.submitTopic("orders", List.of(4, 5), Map.of());
-        cluster.await("the topic exists", TIMEOUT_MS, () -> cluster.image().topic("orders").isPresent());
-        cluster.await("node 4 is fenced", TIMEOUT_MS, () -> cluster.registration(4).isFenced());
+        cluster.await(
+                "the topic exists",
+                TIMEOUT_MS,
+                () -> cluster.image().topic("orders").isPresent());
+        cluster.await(
+                "node 4 is fenced", TIMEOUT_MS, () -> cluster.registration(4).isFenced());
         for (int id : List.of(4, 5)) {
             cluster.node(id).start();
-            cluster.await("it is back", TIMEOUT_MS, () -> cluster.registration(id).isActive());
+            cluster.await(
+                    "it is back", TIMEOUT_MS, () -> cluster.registration(id).isActive());
         }
         cluster.runFor("nobody leads", 1_000, () -> !cluster.partition("orders").hasLeader());
 
         UncleanElections.startIfNeeded(cluster.nodes, checker);
 
-        cluster.await("both are in sync", TIMEOUT_MS, () -> cluster.partition("orders").inSync().size() == 2);
+        cluster.await(
+                "both are in sync",
+                TIMEOUT_MS,
+                () -> cluster.partition("orders").inSync().size() == 2);
     }
 }

@@ -19,17 +19,20 @@ class WrongClockTest {
         var health = TestCluster.process(cluster.node(wrong)).quorum().peers().health();
 
         clock.setWallOffset(TimeUnit.HOURS.toMillis(hours));
-        cluster.await("another node leads", 5_000, () -> cluster.partition("orders").leader() == other);
+        cluster.await(
+                "another node leads", 5_000, () -> cluster.partition("orders").leader() == other);
         cluster.runFor(
                 "the node stays demoted, and knows why",
                 12_000,
-                () -> cluster.registration(wrong).isDemoted() && health.clockSkew(wrong).isPresent());
+                () -> cluster.registration(wrong).isDemoted()
+                        && health.clockSkew(wrong).isPresent());
         cluster.await("another node is the controller", 0, () -> cluster.controller() != wrong);
 
         clock.setWallOffset(0);
         cluster.await(
                 "the node returns",
                 12_000,
-                () -> cluster.registration(wrong).isActive() && health.clockSkew(wrong).isEmpty());
+                () -> cluster.registration(wrong).isActive()
+                        && health.clockSkew(wrong).isEmpty());
     }
 }

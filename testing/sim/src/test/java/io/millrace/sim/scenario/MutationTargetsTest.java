@@ -33,7 +33,8 @@ class MutationTargetsTest {
                         RestoreMutationTest.mutations(),
                         RollbackMutationTest.mutations(),
                         ShareGroupMutationTest.mutations(),
-                        SicknessMutationTest.mutations(), ZonesMutationTest.mutations(),
+                        SicknessMutationTest.mutations(),
+                        ZonesMutationTest.mutations(),
                         SplitScenarioTest.mutations(),
                         StreamsGroupScenarioTest.mutations(),
                         TieringMutationTest.mutations())

@@ -1,8 +1,8 @@
 package io.millrace.faults.soak;
 
-import io.millrace.faults.PeriodicThread;
-import io.millrace.faults.ConditionWait;
 import io.millrace.checker.Findings;
+import io.millrace.faults.ConditionWait;
+import io.millrace.faults.PeriodicThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,8 +60,9 @@ final class LibrdkafkaClients {
                 ledger.onAcknowledged(number);
                 latency.onAcknowledged(System.nanoTime() - Objects.requireNonNull(sentNs.remove(number)));
             }
-            case "read" -> reader.onRead(new ConsumerRecord<>(
-                    ledger.topic(), Integer.parseInt(words[1]), Long.parseLong(words[2]), "", words[3]));
+            case "read" ->
+                reader.onRead(new ConsumerRecord<>(
+                        ledger.topic(), Integer.parseInt(words[1]), Long.parseLong(words[2]), "", words[3]));
             default -> throw new IOException(line);
         }
     }

@@ -1,6 +1,5 @@
 package io.millrace.faults.soak;
 
-import org.apache.kafka.clients.consumer.Consumer;
 import io.millrace.checker.Findings;
 import io.millrace.faults.ConditionWait;
 import io.millrace.faults.PeriodicThread;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
 
 /// The ledgers of a run, and the clients that read their topics until the run ends. Belongs to the main thread.
 final class Readers {

@@ -1,10 +1,10 @@
 package io.millrace.faults.soak;
 
+import io.millrace.checker.Anomaly;
+import io.millrace.checker.Findings;
+import io.millrace.faults.ConditionWait;
 import io.millrace.faults.PeriodicThread;
 import io.millrace.faults.Shell;
-import io.millrace.faults.ConditionWait;
-import io.millrace.checker.Findings;
-import io.millrace.checker.Anomaly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,13 +60,15 @@ final class Zones {
         script.run("create", numbers().mapToObj(Zones::port).toArray(Integer[]::new));
         for (int number : numbers().toArray()) {
             var settings = "broker.rack=" + RACKS.charAt(number - 1);
-            nodes.add(new SoakNode(out, "node" + number, port(number), settings, script.data(number), script.command("run", number)));
+            nodes.add(new SoakNode(
+                    out, "node" + number, port(number), settings, script.data(number), script.command("run", number)));
         }
         var first = nodes.getFirst();
         first.start(home, List.of());
         var passwordFile = Files.writeString(out.resolve("password"), password);
         first.run(home, "user create soak --prefix soak. --password-file", passwordFile.toString());
-        for (var topic : List.of("soak.java", "soak.librdkafka")) first.run(home, "topic create --partitions 7 " + topic);
+        for (var topic : List.of("soak.java", "soak.librdkafka"))
+            first.run(home, "topic create --partitions 7 " + topic);
         for (var node : nodes.subList(1, nodes.size())) node.start(home, first.invitation());
     }
 
@@ -77,7 +79,12 @@ final class Zones {
         var ofLibrdkafka = readers.ledger("soak.librdkafka", true);
         readers.readInGroup(ofJava, "consumer");
         var java = new RecordWriter(clients, SHORT_TIMEOUTS, javaWaits, findings);
-        var librdkafka = new LibrdkafkaClients(script.script().resolveSibling("librdkafka-clients.py"), nodes, ofLibrdkafka, librdkafkaWaits, findings);
+        var librdkafka = new LibrdkafkaClients(
+                script.script().resolveSibling("librdkafka-clients.py"),
+                nodes,
+                ofLibrdkafka,
+                librdkafkaWaits,
+                findings);
         var writer = new PeriodicThread("writer", findings, () -> {
             java.send(ofJava, ofJava::record, System.nanoTime());
             librdkafka.send();
@@ -100,7 +107,8 @@ final class Zones {
             throw new IOException("the cluster does not say that it survives the loss of each rack");
         javaWaits.endInterval();
         librdkafkaWaits.endInterval();
-        var victims = numbers().filter(number -> RACKS.charAt(number - 1) == rack).toArray();
+        var victims =
+                numbers().filter(number -> RACKS.charAt(number - 1) == rack).toArray();
         var title = "%tT rack %c %s".formatted(System.currentTimeMillis(), rack, isSilent ? "is silent" : "is killed");
         for (int number : victims) {
             if (isSilent) script.run("silent", number);
