@@ -2,7 +2,7 @@ package io.millrace.model;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.TreeSet;
 
 /// How many nodes of a cluster vote on its metadata.
 ///
@@ -23,7 +23,7 @@ public final class VoterCount {
     ///
     /// @param racks the rack of each node; empty for a node without a rack
     public static int forRacks(List<String> racks) {
-        var names = Set.copyOf(racks);
+        var names = new TreeSet<>(racks);
         if (names.size() != 3 || names.contains("")) return forNodes(racks.size());
         long singleNodes = names.stream()
                 .filter(name -> Collections.frequency(racks, name) == 1)

@@ -26,6 +26,7 @@ import io.millrace.rpc.PeerServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,7 +147,7 @@ public final class ClusterSearch {
             var answers = PeerAnswer.askAll(formation.peers().others(), channels, loops.get(0));
             boolean hasChanged = !answers.equals(previous);
             if (hasChanged) changedNs = clock.monotonicNs();
-            previous = Map.copyOf(answers);
+            previous = new LinkedHashMap<>(answers);
             var unchanged = Duration.ofNanos(clock.monotonicNs() - changedNs);
             var self = recognition
                     .find(answers, unchanged)

@@ -4,7 +4,7 @@ import io.millrace.model.Promise;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.client.Outcome;
 import io.millrace.sim.client.SiteClient;
-import io.millrace.sim.client.Timeline;
+import io.millrace.sim.host.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,10 +1,10 @@
 package io.millrace.sim.link;
 
 import io.millrace.config.CoordinatorSettings;
-import io.millrace.sim.client.Timeline;
 import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.cluster.Site;
 import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.host.Timeline;
 import io.millrace.sim.link.LinkRunSpec.Feature;
 import io.millrace.sim.workload.Timers;
 import java.util.ArrayList;

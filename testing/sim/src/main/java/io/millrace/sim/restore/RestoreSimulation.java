@@ -1,11 +1,11 @@
 package io.millrace.sim.restore;
 
 import io.millrace.metadata.controller.RecoveredMetadata;
-import io.millrace.sim.client.Timeline;
 import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.cluster.Site;
 import io.millrace.sim.cluster.SiteSnapshot;
 import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.host.Timeline;
 import io.millrace.sim.store.SimBucket;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.tiering.access.ObjectKeys;

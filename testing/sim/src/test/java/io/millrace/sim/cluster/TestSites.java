@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
 import io.millrace.sim.client.Outcome;
-import io.millrace.sim.client.Timeline;
 import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.host.Timeline;
 import io.millrace.sim.host.WideAreaNetwork;
 import io.millrace.sim.store.SimBucket;
 import io.millrace.tiering.access.TieringConfig;

@@ -1,7 +1,6 @@
-package io.millrace.sim.client;
+package io.millrace.sim.host;
 
 import io.millrace.model.Promise;
-import io.millrace.sim.host.EventQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
