@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,9 +91,7 @@ class RatisVotersTest extends VotersContract {
             group.stopAllAtOnce();
             var log = dir.resolve("node-1");
             var copy = dir.resolve("copy");
-            try (var files = Files.walk(log)) {
-                for (var file : files.toList()) Files.copy(file, copy.resolve(log.relativize(file)));
-            }
+            copy(log, copy, _ -> true);
             group.start(List.of(1, 2, 3, 4, 5));
             group.change(List.of(1, 2, 3, 4, 5));
             voters.runUntil(() -> {
@@ -111,6 +110,36 @@ class RatisVotersTest extends VotersContract {
         try (var group = new VoterGroup(restarted)) {
             group.start(List.of(1, 4, 5));
             assertEquals(List.of(1, 4, 5), group.leader().log().state().voters());
+        }
+    }
+
+    /// Node 2 is like a former voter that was killed: it does not know that its entries are committed.
+    @Test
+    void aNewVoterMayHaveEntriesBeyondTheSnapshotOfTheLeader() throws IOException {
+        try (var group = new VoterGroup(voters)) {
+            group.start(List.of(1));
+            group.commit("in the snapshot");
+            group.restart();
+            group.commit("beyond it");
+            copy(dir.resolve("node-1"), dir.resolve("node-2"), name -> !name.startsWith("snapshot."));
+            var reader = new RecordingReader(voters);
+            try (var returned = voters.createLog(2)) {
+                returned.start(reader);
+                group.commit("missed");
+
+                var _ = group.leader().log().changeVoters(List.of(1, 2), voters);
+
+                voters.runUntil(() -> returned.hasEnded() || reader.entries().contains("missed"));
+                assertEquals(List.of("in the snapshot", "beyond it", "missed"), reader.entries());
+            }
+        }
+    }
+
+    private static void copy(Path from, Path to, Predicate<String> isCopied) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (var file : files.toList())
+                if (isCopied.test(String.valueOf(file.getFileName())))
+                    Files.copy(file, to.resolve(from.relativize(file)));
         }
     }
 

@@ -114,8 +114,24 @@ public final class RatisRpc implements RpcType {
         long index = request.getSnapshotChunk().getTermIndex().getIndex();
         refuseIfForked(division(server, request.getServerRequest()), request.getLeaderTerm(), index);
         synchronized (INSTALLATION) {
+            commitUpToSnapshot(server, request);
             return server.installSnapshot(request);
         }
+    }
+
+    /// A leader sends its snapshot to every new voter, also to a former voter whose log goes further. Ratis would
+    /// install it, and fail at the next entry. It skips the snapshot if it knows these entries to be committed, so
+    /// a heartbeat in the name of the leader says that first.
+    private static void commitUpToSnapshot(RaftServer server, InstallSnapshotRequestProto request) throws IOException {
+        var last = request.getSnapshotChunk().getTermIndex();
+        if (!division(server, request.getServerRequest()).getRaftLog().contains(TermIndex.valueOf(last))) return;
+        server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(request.getServerRequest())
+                .setLeaderTerm(request.getLeaderTerm())
+                .setPreviousLog(last)
+                .setLeaderCommit(last.getIndex())
+                .setInitializing(true)
+                .build());
     }
 
     private static RaftServer.Division division(RaftServer server, RaftRpcRequestProto header) throws IOException {
