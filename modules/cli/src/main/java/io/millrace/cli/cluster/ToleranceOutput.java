@@ -37,10 +37,13 @@ record ToleranceOutput(@Nullable ToleranceReport report) {
         if (report == null) return "; unknown which losses the cluster would survive";
         if (report.risks().isEmpty()) return "";
         boolean isCertain = report.risks().stream().noneMatch(risk -> risk.reason() == Risk.Reason.UNKNOWN_RACK);
-        return ", but %s %s stop writes; see: millrace cluster describe"
+        boolean losesRecords =
+                report.risks().stream().anyMatch(risk -> risk.reason() == Risk.Reason.NO_COMPLETE_REPLICA);
+        return ", but %s %s stop writes%s; see: millrace cluster describe"
                 .formatted(
                         ToleranceText.loss(report.criticalNodes(), report.criticalRacks()),
-                        isCertain ? "would" : "may");
+                        isCertain ? "would" : "may",
+                        losesRecords ? " or lose records" : "");
     }
 
     @Nullable

@@ -50,7 +50,7 @@ public final class ToleranceText {
                         : "run at least three %s: millrace cluster invite".formatted(nodes);
             case ADD_RACKS -> "run %s in at least three racks: millrace cluster invite".formatted(nodes);
             case SET_RACKS -> "restart the nodes that have no rack with --rack; see: millrace node list";
-            case ADD_REPLICAS -> "add replicas: millrace topic alter TOPIC --replicas N";
+            case ADD_REPLICAS -> "add replicas: millrace topic alter TOPIC --replicas 3";
             case SPREAD_REPLICAS -> "let the cluster spread the replicas over the racks; see: millrace cluster balance";
             case LOWER_MIN_INSYNC_REPLICAS ->
                 "require fewer in-sync replicas: millrace topic alter TOPIC --config min.insync.replicas=2";
