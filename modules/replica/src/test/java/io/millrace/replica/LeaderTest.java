@@ -134,7 +134,7 @@ class LeaderTest extends ReplicationTest {
         pass(500);
 
         var waiting = send(fixture.batch(), new AppendOptions((short) 1, 60_000));
-        pass(9_000);
+        pass(5_000);
         assertFalse(waiting.isDone());
 
         pass(1_500);

@@ -19,6 +19,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -111,27 +113,29 @@ public final class RatisRpc implements RpcType {
 
     private static MessageLite installSnapshot(RaftServer server, InstallSnapshotRequestProto request)
             throws IOException {
-        long index = request.getSnapshotChunk().getTermIndex().getIndex();
-        refuseIfForked(division(server, request.getServerRequest()), request.getLeaderTerm(), index);
+        var last = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+        var division = division(server, request.getServerRequest());
+        refuseIfForked(division, request.getLeaderTerm(), last.getIndex());
+        if (division.getRaftLog().contains(last)) return skipSnapshot(division, request);
         synchronized (INSTALLATION) {
-            commitUpToSnapshot(server, request);
             return server.installSnapshot(request);
         }
     }
 
-    /// A leader sends its snapshot to every new voter, also to a former voter whose log goes further. Ratis would
-    /// install it, and fail at the next entry. It skips the snapshot if it knows these entries to be committed, so
-    /// a heartbeat in the name of the leader says that first.
-    private static void commitUpToSnapshot(RaftServer server, InstallSnapshotRequestProto request) throws IOException {
-        var last = request.getSnapshotChunk().getTermIndex();
-        if (!division(server, request.getServerRequest()).getRaftLog().contains(TermIndex.valueOf(last))) return;
-        server.appendEntries(AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(request.getServerRequest())
-                .setLeaderTerm(request.getLeaderTerm())
-                .setPreviousLog(last)
-                .setLeaderCommit(last.getIndex())
-                .setInitializing(true)
-                .build());
+    /// A leader sends its snapshot to every new voter, also to a former voter whose log has all its entries. Ratis
+    /// would install it, and fail if the log goes further.
+    private static MessageLite skipSnapshot(RaftServer.Division division, InstallSnapshotRequestProto request) {
+        var header = request.getServerRequest();
+        return InstallSnapshotReplyProto.newBuilder()
+                .setServerReply(RaftRpcReplyProto.newBuilder()
+                        .setRequestorId(header.getRequestorId())
+                        .setReplyId(header.getReplyId())
+                        .setRaftGroupId(header.getRaftGroupId())
+                        .setSuccess(true))
+                .setTerm(division.getInfo().getCurrentTerm())
+                .setRequestIndex(request.getSnapshotChunk().getRequestIndex())
+                .setResult(InstallSnapshotResult.ALREADY_INSTALLED)
+                .build();
     }
 
     private static RaftServer.Division division(RaftServer server, RaftRpcRequestProto header) throws IOException {

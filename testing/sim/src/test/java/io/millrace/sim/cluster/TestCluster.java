@@ -76,7 +76,12 @@ final class TestCluster {
                 "the cluster has started",
                 START_TIMEOUT_MS,
                 () -> nodes.stream().allMatch(this::isReady)
-                        && image().properties().voters().size() == (size == 4 ? 3 : size));
+                        && image().properties().voters().size() == (size == 4 ? 3 : size)
+                        && image().properties().voters().stream().allMatch(this::knowsItVotes));
+    }
+
+    private boolean knowsItVotes(int id) {
+        return process(node(id)).quorum().peers().votersOfOwnLog().contains(id);
     }
 
     private boolean isReady(ClusterNode node) {
