@@ -25,7 +25,7 @@ public final class Forks {
     private static final int PRODUCER_IDS_PER_EPOCH = 5_000;
 
     /// If the clock has gone back, the id of the fork chooses a gap of once to twice this size.
-    private static final int GAP_WITHOUT_CLOCK = 10_000;
+    private static final long GAP_WITHOUT_CLOCK = 10_000;
 
     /// Five years. At the full rate, four years reach the limit of a gap, which then no longer orders forks.
     private static final long MAX_PLAUSIBLE_MS = 5 * 365 * 86_400_000L;
