@@ -82,6 +82,14 @@ public interface MetadataLog extends AutoCloseable {
             return voterStatuses.stream().map(VoterStatus::node).toList();
         }
 
+        /// The voters that others may rely on. Raft has the new voters from the start of a change, although it
+        /// needs a majority of the previous voters until the end. Only then does the controller record them.
+        ///
+        /// @param recorded the voters in the metadata, which never has the even number during a handover
+        List<Integer> settledVoters(List<Integer> recorded) {
+            return recorded.contains(leader) && voterStatuses.size() % 2 == 1 ? recorded : voters();
+        }
+
         /// How long ago a majority of the voters, including the leader, was in contact with the leader. Only known
         /// on the leader.
         long contactAgeMs() {

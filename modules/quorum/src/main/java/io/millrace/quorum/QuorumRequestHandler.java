@@ -147,16 +147,24 @@ final class QuorumRequestHandler {
         var state = quorum.state();
         if (state == null || !quorum.isController())
             return new QuorumView(peers.controllerId(), 0, 0, List.of(), List.of());
-        var voters = state.voterStatuses().stream()
-                .map(voter -> new QuorumView.Member(voter.node(), voter.index(), voter.contactAgeMs()))
-                .toList();
+        var settled = state.settledVoters(quorum.image().properties().voters());
+        var voters = settled.stream().map(id -> voter(id, state)).toList();
         var observers = quorum.image().nodes().stream()
                 .map(Node::id)
-                .filter(id -> !state.voters().contains(id))
+                .filter(id -> !settled.contains(id))
                 .sorted()
                 .map(this::observer)
                 .toList();
         return new QuorumView(state.leader(), state.term(), state.committedIndex(), voters, observers);
+    }
+
+    /// Raft no longer reports a voter that is leaving.
+    private QuorumView.Member voter(int id, MetadataLog.State state) {
+        return state.voterStatuses().stream()
+                .filter(voter -> voter.node() == id)
+                .map(voter -> new QuorumView.Member(id, voter.index(), voter.contactAgeMs()))
+                .findFirst()
+                .orElseGet(() -> observer(id));
     }
 
     private QuorumView.Member observer(int id) {
