@@ -362,8 +362,13 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public OptionalInt overdueLeader() {
-        int leader = state().leader();
-        return backoff.isOverdue(leader, System.nanoTime()) ? OptionalInt.of(leader) : OptionalInt.empty();
+        try {
+            int leader = voter().leader();
+            return backoff.isOverdue(leader, System.nanoTime()) ? OptionalInt.of(leader) : OptionalInt.empty();
+        } catch (IOException e) {
+            LOG.debug("the leader of the metadata log is unknown", e);
+            return OptionalInt.empty();
+        }
     }
 
     @Override

@@ -40,10 +40,16 @@ record RatisVoter(RaftServer server, RaftGroupId groupId, RatisContactTimes cont
         LOG.info("leader {} is gone; this node {}", leader, isStarted ? "starts an election" : "waits for an election");
     }
 
+    /// -1 if it is unknown.
+    int leader() throws IOException {
+        var leader = server.getDivision(groupId).getInfo().getLeaderId();
+        return leader == null ? -1 : RatisPeerNames.nodeId(leader);
+    }
+
     State state() throws IOException {
         var division = server.getDivision(groupId);
         var info = division.getInfo();
-        var leader = info.getLeaderId();
+        int leader = leader();
         var committedIndexes = new HashMap<Integer, Long>();
         for (var commit : division.getCommitInfos())
             committedIndexes.put(nodeId(commit.getServer()), commit.getCommitIndex());
@@ -53,14 +59,13 @@ record RatisVoter(RaftServer server, RaftGroupId groupId, RatisContactTimes cont
             int node = nodeId(follower.getId());
             contactAges.put(node, contactTimes.contactAgeMs(node));
         }
-        int leaderId = leader == null ? -1 : RatisPeerNames.nodeId(leader);
         var voters = division.getRaftConf().getCurrentPeers().stream()
                 .map(peer -> RatisPeerNames.nodeId(peer.getId()))
                 .sorted()
                 .map(node -> new VoterStatus(
                         node, committedIndexes.getOrDefault(node, -1L), contactAges.getOrDefault(node, Long.MAX_VALUE)))
                 .toList();
-        return new State(leaderId, info.getCurrentTerm(), division.getRaftLog().getLastCommittedIndex(), voters);
+        return new State(leader, info.getCurrentTerm(), division.getRaftLog().getLastCommittedIndex(), voters);
     }
 
     private static int nodeId(RaftPeerProto peer) {
