@@ -149,9 +149,9 @@ final class ClusterBalancer {
         for (int node : lost) {
             if (!lostNodes.contains(node))
                 LOG.warn(
-                        "node {} has been down for {} min: its copies are made on other nodes",
+                        "node {} has been down for {} s: its copies are made on other nodes",
                         node,
-                        settings.get(ServerSettings.BALANCE_GRACE).toMinutes());
+                        settings.get(ServerSettings.BALANCE_GRACE).toSeconds());
         }
         if (!lost.equals(lostNodes)) isBalanced = false;
         lostNodes = lost;
