@@ -178,7 +178,8 @@ final class HeartbeatSender {
                 isReady,
                 metadataCache.newest().index(),
                 logDir,
-                hasStoreFailed.getAsBoolean());
+                hasStoreFailed.getAsBoolean(),
+                false);
         long sentNs = clock.monotonicNs();
         lastSentNs = sentNs;
         lastSentState = logDir.state();

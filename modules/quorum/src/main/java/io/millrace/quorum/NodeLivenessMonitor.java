@@ -280,6 +280,7 @@ final class NodeLivenessMonitor {
         if (node.isEmpty()) return HeartbeatResult.UNKNOWN;
         if (!isSame) return HeartbeatResult.REPLACED;
         sessions.onHeartbeat(request.node(), maxLevel, clock.monotonicNs());
+        voterReconfiguration.onHeartbeat(request);
         updateState(node.get(), request);
         return HeartbeatResult.ALIVE;
     }

@@ -107,23 +107,28 @@ final class QuorumMessages {
     /// @param index   the metadata index that the node knows
     /// @param logDir  whether the node can write to its disk; null if its release does not report that
     /// @param hasStoreFailed whether it cannot use the object store; sent only if it is ready
+    /// @param isOlderRelease whether it runs a release that does not balance votes; known only if it is ready, and
+    ///                       can use the object store
     record HeartbeatRequest(
             int node,
             Uuid incarnation,
             boolean isReady,
             long index,
             @Nullable LogDirStatus logDir,
-            boolean hasStoreFailed) {
+            boolean hasStoreFailed,
+            boolean isOlderRelease) {
 
-        private static final byte READY = 1;
+        private static final byte READY_OF_OLDER_RELEASE = 1;
 
-        /// Older releases take every value but 0 for [#READY].
+        /// Older releases take every value but 0 for ready.
         private static final byte READY_WITHOUT_STORE = 2;
+
+        private static final byte READY = 3;
 
         /// A controller of an earlier release ignores the bytes after the index.
         ByteBuffer encode() {
             byte[] status = logDir == null ? new byte[0] : logDir.encode();
-            byte readiness = hasStoreFailed ? READY_WITHOUT_STORE : READY;
+            byte readiness = hasStoreFailed ? READY_WITHOUT_STORE : isOlderRelease ? READY_OF_OLDER_RELEASE : READY;
             return ByteBuffer.allocate(29 + status.length)
                     .putInt(node)
                     .putLong(incarnation.getMostSignificantBits())
@@ -144,7 +149,8 @@ final class QuorumMessages {
                     readiness != 0,
                     in.getLong(),
                     in.hasRemaining() ? LogDirStatus.decode(in) : null,
-                    readiness == READY_WITHOUT_STORE);
+                    readiness == READY_WITHOUT_STORE,
+                    readiness == READY_OF_OLDER_RELEASE);
         }
     }
 

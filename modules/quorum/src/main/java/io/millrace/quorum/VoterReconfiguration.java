@@ -3,8 +3,10 @@ package io.millrace.quorum;
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.quorum.QuorumMessages.HeartbeatRequest;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.io.IOException;
@@ -48,6 +50,9 @@ final class VoterReconfiguration {
     /// For how long a failed node is passed over. It doubles with each failure in a row.
     private long failurePauseNs = RETRY_DELAY_NS;
 
+    /// The nodes whose release balances votes, according to their heartbeats.
+    private final Set<Integer> upgradedNodes = new HashSet<>();
+
     private boolean isOwnVoteNext;
 
     /// @param lostNodes the nodes that have been down for so long that their votes move
@@ -75,7 +80,7 @@ final class VoterReconfiguration {
         var state = log.state();
         var current = state.voters();
         if (!current.contains(self)) return;
-        var wanted = VoterSelection.select(image, current, self, absences(state));
+        var wanted = VoterSelection.select(image, current, self, observe(image, state));
         isOwnVoteNext = !wanted.contains(self);
         if (!wanted.equals(current) && !isOwnVoteNext) {
             isInProgress = true;
@@ -87,11 +92,18 @@ final class VoterReconfiguration {
         }
     }
 
-    private VoterSelection.Absences absences(MetadataLog.State state) {
+    private VoterSelection.Observations observe(ClusterImage image, MetadataLog.State state) {
         var unresponsive = new HashSet<>(failedNodes);
         for (var voter : state.voterStatuses())
             if (voter.contactAgeMs() > Quorum.CONTACT_TIMEOUT.toMillis()) unresponsive.add(voter.node());
-        return new VoterSelection.Absences(lostNodes.get(), unresponsive);
+        boolean mayHaveOlderNode =
+                image.nodes().stream().anyMatch(node -> !node.isFenced() && !upgradedNodes.contains(node.id()));
+        return new VoterSelection.Observations(lostNodes.get(), unresponsive, mayHaveOlderNode);
+    }
+
+    void onHeartbeat(HeartbeatRequest heartbeat) {
+        if (heartbeat.isOlderRelease()) upgradedNodes.remove(heartbeat.node());
+        else if (heartbeat.isReady()) upgradedNodes.add(heartbeat.node());
     }
 
     /// Whether the next step moves the vote of this node, which another controller has to do.

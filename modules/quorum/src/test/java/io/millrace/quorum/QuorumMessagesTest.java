@@ -1,7 +1,9 @@
 package io.millrace.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.LogDirStatus;
 import io.millrace.quorum.QuorumMessages.CommandResponse;
@@ -32,7 +34,7 @@ class QuorumMessagesTest {
         assertEquals(command, CommandResponse.decode(command.encode()));
         for (var state : LogDirStatus.State.values()) {
             var heartbeat = new HeartbeatRequest(
-                    2, Uuid.randomUuid(), true, 7, new LogDirStatus(state, "/größe is full"), true);
+                    2, Uuid.randomUuid(), true, 7, new LogDirStatus(state, "/größe is full"), true, false);
             assertEquals(heartbeat, HeartbeatRequest.decode(heartbeat.encode()));
         }
         for (var result : HeartbeatResult.values()) {
@@ -46,9 +48,17 @@ class QuorumMessagesTest {
 
     @Test
     void aHeartbeatOfAnEarlierReleaseHasNoLogDirStatus() {
-        var heartbeat = new HeartbeatRequest(2, Uuid.randomUuid(), true, 7, null, false);
+        var heartbeat = new HeartbeatRequest(2, Uuid.randomUuid(), true, 7, null, false, true);
         assertEquals(29, heartbeat.encode().remaining());
         assertEquals(heartbeat, HeartbeatRequest.decode(heartbeat.encode()));
+    }
+
+    @Test
+    void theReadinessInAHeartbeatTellsAnOlderRelease() {
+        var bytes = new HeartbeatRequest(2, Uuid.randomUuid(), true, 7, LogDirStatus.WRITABLE, false, false).encode();
+
+        assertFalse(HeartbeatRequest.decode(bytes.duplicate()).isOlderRelease());
+        assertTrue(HeartbeatRequest.decode(bytes.put(20, (byte) 1)).isOlderRelease());
     }
 
     @Test

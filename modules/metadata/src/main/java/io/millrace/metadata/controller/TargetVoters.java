@@ -42,7 +42,7 @@ final class TargetVoters {
         return VoterCount.forRacks(nodes.stream().map(Node::rack).toList());
     }
 
-    static long countInRack(Collection<Node> nodes, String rack) {
+    private static long countInRack(Collection<Node> nodes, String rack) {
         return nodes.stream().filter(node -> node.rack().equals(rack)).count();
     }
 }

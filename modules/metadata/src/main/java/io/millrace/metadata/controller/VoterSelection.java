@@ -3,11 +3,13 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.placement.NodeSettings;
+import io.millrace.model.tolerance.Loss;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Selects the next voters of the metadata quorum: one step from the current voters towards the [TargetVoters].
@@ -21,23 +23,21 @@ public final class VoterSelection {
 
     /// What the controller knows about nodes besides the image.
     ///
-    /// @param lost         nodes that have been down for longer than the grace time
-    /// @param unresponsive voters that are out of contact, and other nodes that have just failed to become voters
-    public record Absences(Set<Integer> lost, Set<Integer> unresponsive) {
-
-        public static final Absences NONE = new Absences(Set.of(), Set.of());
-    }
+    /// @param lost             nodes that have been down for longer than the grace time
+    /// @param unresponsive     voters that are out of contact, and nodes that have just failed to become voters
+    /// @param mayHaveOlderNode whether a running node may have a release that does not balance votes
+    public record Observations(Set<Integer> lost, Set<Integer> unresponsive, boolean mayHaveOlderNode) {}
 
     private final ClusterImage image;
     private final List<Integer> current;
     private final int leader;
-    private final Absences absences;
+    private final Observations observations;
 
-    private VoterSelection(ClusterImage image, List<Integer> current, int leader, Absences absences) {
+    private VoterSelection(ClusterImage image, List<Integer> current, int leader, Observations observations) {
         this.image = image;
         this.current = current;
         this.leader = leader;
-        this.absences = absences;
+        this.observations = observations;
     }
 
     /// The voters after the next step, sorted; `current` if nothing should change now. If the result lacks the
@@ -45,8 +45,9 @@ public final class VoterSelection {
     ///
     /// @param current the current voters, sorted
     /// @param leader  the leader of the metadata log
-    public static List<Integer> select(ClusterImage image, List<Integer> current, int leader, Absences absences) {
-        var selection = new VoterSelection(image, current, leader, absences);
+    public static List<Integer> select(
+            ClusterImage image, List<Integer> current, int leader, Observations observations) {
+        var selection = new VoterSelection(image, current, leader, observations);
         return isCandidate(image, leader) ? selection.nextStep() : selection.withSuccessor();
     }
 
@@ -63,9 +64,12 @@ public final class VoterSelection {
                 && nodes(current).filter(this::isEligible).count() == current.size();
         // A voter that is down is expected back, and the quorum takes no further risk meanwhile.
         if (isOnlyForBalance && nodes(current).anyMatch(this::isDown)) return current;
+        // An older node would add the voters again as the controller, and its `cluster wait` waits for them.
+        if (isOnlyForBalance && target.size() < current.size() && observations.mayHaveOlderNode()) return current;
         return stepsTowards(target).stream()
                 .filter(voters -> voters.contains(leader) || nodes(current).anyMatch(this::isSuccessor))
-                .min(Comparator.comparingInt((List<Integer> voters) -> -spareVotes(voters))
+                .min(Comparator.comparingInt(
+                                (List<Integer> voters) -> -loss(this::isDown).spareVotes(voters))
                         .thenComparingLong(this::countIndispensableRacks)
                         .thenComparing(voters -> !voters.contains(leader)))
                 .orElse(current);
@@ -97,14 +101,14 @@ public final class VoterSelection {
     /// A voter keeps its vote while it restarts, but only a working node gets a vote.
     private boolean isEligible(Node node) {
         boolean isPresent = current.contains(node.id())
-                ? !(isDown(node) && absences.lost().contains(node.id()))
+                ? !(isDown(node) && observations.lost().contains(node.id()))
                 : node.isActive() && !isDown(node);
         return isPresent && isCandidate(image, node.id());
     }
 
     private boolean isDown(Node node) {
         return node.id() != leader
-                && (node.isFenced() || absences.unresponsive().contains(node.id()));
+                && (node.isFenced() || observations.unresponsive().contains(node.id()));
     }
 
     /// The odd sets of voters that are one or two nodes closer to `target`, and whose size is not farther from it.
@@ -126,18 +130,14 @@ public final class VoterSelection {
                 .toList();
     }
 
-    /// How many more of these voters may fail.
-    private int spareVotes(List<Integer> voters) {
-        return running(voters).size() - (voters.size() / 2 + 1);
-    }
-
     /// The number of racks without which these voters have no majority.
     private long countIndispensableRacks(List<Integer> voters) {
-        var running = running(voters);
-        return running.stream()
+        return nodes(voters)
+                .filter(node -> !isDown(node))
                 .map(Node::rack)
                 .distinct()
-                .filter(rack -> TargetVoters.countInRack(running, rack) > spareVotes(voters))
+                .filter(rack ->
+                        !loss(node -> isDown(node) || node.rack().equals(rack)).keepsMajority(voters))
                 .count();
     }
 
@@ -154,8 +154,9 @@ public final class VoterSelection {
         return node.id() != leader && node.isActive() && isEligible(node);
     }
 
-    private List<Node> running(List<Integer> ids) {
-        return nodes(ids).filter(node -> !isDown(node)).toList();
+    /// Nodes that are not registered are lost too.
+    private Loss loss(Predicate<Node> isLost) {
+        return new Loss(id -> image.node(id).map(isLost::test).orElse(true));
     }
 
     /// Leaves out the nodes that are not registered.

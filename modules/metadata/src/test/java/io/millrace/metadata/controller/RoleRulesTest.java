@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import static io.millrace.metadata.controller.VoterSteps.ALL_WELL;
 import static io.millrace.model.NodeRoles.BROKER;
 import static io.millrace.model.NodeRoles.COMBINED;
 import static io.millrace.model.NodeRoles.CONTROLLER;
@@ -9,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.VoterSelection.Absences;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.placement.NodeSettings;
@@ -57,14 +57,14 @@ class RoleRulesTest {
     @Test
     void brokersDoNotVoteAndDedicatedControllersComeFirst() {
         startAll(CONTROLLER, BROKER, COMBINED, CONTROLLER, CONTROLLER);
-        assertEquals(List.of(1, 4, 5), VoterSelection.select(cluster.image(), List.of(1), 1, Absences.NONE));
+        assertEquals(List.of(1, 4, 5), VoterSelection.select(cluster.image(), List.of(1), 1, ALL_WELL));
     }
 
     @Test
     void aBrokerThatHasRecoveredTheQuorumHandsOver() {
         startAll(CONTROLLER, BROKER);
-        assertEquals(List.of(1, 2), VoterSelection.select(cluster.image(), List.of(2), 2, Absences.NONE));
-        assertEquals(List.of(1), VoterSelection.select(cluster.image(), List.of(1, 2), 1, Absences.NONE));
+        assertEquals(List.of(1, 2), VoterSelection.select(cluster.image(), List.of(2), 2, ALL_WELL));
+        assertEquals(List.of(1), VoterSelection.select(cluster.image(), List.of(1, 2), 1, ALL_WELL));
     }
 
     @Test

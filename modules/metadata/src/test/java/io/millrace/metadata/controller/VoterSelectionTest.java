@@ -1,10 +1,11 @@
 package io.millrace.metadata.controller;
 
+import static io.millrace.metadata.controller.VoterSteps.ALL_WELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
-import io.millrace.metadata.controller.VoterSelection.Absences;
+import io.millrace.metadata.controller.VoterSelection.Observations;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.Collections;
 import java.util.List;
@@ -120,12 +121,23 @@ class VoterSelectionTest {
     }
 
     @Test
+    void fiveVotersStayUntilAllNodesAreUpgraded() {
+        var voters = List.of(1, 2, 3, 4, 5);
+        var mixed = new Observations(Set.of(), Set.of(), true);
+
+        assertEquals(voters, VoterSelection.select(inRacks("aaabc").image(), voters, 1, mixed));
+        assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aabc").image(), List.of(1, 2, 3), 1, mixed));
+    }
+
+    @Test
     void noVoteMovesForBalanceWhileAVoterIsDown() {
         var cluster = inRacks("aaabc");
         var voters = List.of(1, 2, 3, 4, 5);
-        assertEquals(voters, VoterSelection.select(cluster.image(), voters, 1, new Absences(Set.of(), Set.of(4))));
+        assertEquals(
+                voters,
+                VoterSelection.select(cluster.image(), voters, 1, new Observations(Set.of(), Set.of(4), false)));
         cluster.fence(4);
-        assertEquals(voters, VoterSelection.select(cluster.image(), voters, 1, Absences.NONE));
+        assertEquals(voters, VoterSelection.select(cluster.image(), voters, 1, ALL_WELL));
     }
 
     @Test
@@ -145,8 +157,8 @@ class VoterSelectionTest {
 
     @Test
     void aNodeThatCannotOpenALogIsPassedOver() {
-        var absences = new Absences(Set.of(), Set.of(2));
-        assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aaaa").image(), List.of(1), 1, absences));
+        var observations = new Observations(Set.of(), Set.of(2), false);
+        assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aaaa").image(), List.of(1), 1, observations));
     }
 
     @Test
@@ -182,7 +194,7 @@ class VoterSelectionTest {
                 assertTrue(survivesAnyRack(after, racks) || !survivesAnyRack(before, racks), message);
             }
             cluster.fence(random.nextInt(2, racks.length() + 1));
-            assertEquals(target, VoterSelection.select(cluster.image(), target, 1, Absences.NONE), message);
+            assertEquals(target, VoterSelection.select(cluster.image(), target, 1, ALL_WELL), message);
         }
     }
 
@@ -193,7 +205,8 @@ class VoterSelectionTest {
 
     private static List<Integer> afterLossOf(int id, TestController cluster, Integer... current) {
         cluster.fence(id);
-        return VoterSelection.select(cluster.image(), List.of(current), 2, new Absences(Set.of(id), Set.of()));
+        return VoterSelection.select(
+                cluster.image(), List.of(current), 2, new Observations(Set.of(id), Set.of(), false));
     }
 
     /// A node for each letter.
@@ -208,7 +221,7 @@ class VoterSelectionTest {
     }
 
     private static List<Integer> next(TestController cluster, int leader, Integer... current) {
-        return VoterSelection.select(cluster.image(), List.of(current), leader, Absences.NONE);
+        return VoterSelection.select(cluster.image(), List.of(current), leader, ALL_WELL);
     }
 
     private static void remove(TestController cluster, int id) {

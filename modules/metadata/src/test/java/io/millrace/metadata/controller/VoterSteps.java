@@ -2,13 +2,16 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.millrace.metadata.controller.VoterSelection.Absences;
+import io.millrace.metadata.controller.VoterSelection.Observations;
 import io.millrace.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Follows [VoterSelection] until the voters stay the same.
 final class VoterSteps {
+
+    static final Observations ALL_WELL = new Observations(Set.of(), Set.of(), false);
 
     private VoterSteps() {}
 
@@ -17,7 +20,7 @@ final class VoterSteps {
         var steps = new ArrayList<>(List.of(start));
         int leader = firstLeader;
         while (true) {
-            var next = VoterSelection.select(image, steps.getLast(), leader, Absences.NONE);
+            var next = VoterSelection.select(image, steps.getLast(), leader, ALL_WELL);
             if (next.equals(steps.getLast())) return steps;
             assertFalse(steps.contains(next), () -> "the votes move in a circle: " + steps);
             if (!next.contains(leader))

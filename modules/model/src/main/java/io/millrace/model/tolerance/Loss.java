@@ -24,7 +24,12 @@ public record Loss(IntPredicate isLost) {
 
     /// Whether the metadata quorum goes on. Without it, no leader acknowledges writes.
     public boolean keepsMajority(List<Integer> voters) {
-        return countRemaining(voters) > voters.size() / 2;
+        return spareVotes(voters) >= 0;
+    }
+
+    /// How many more voters may fail; negative without a majority.
+    public int spareVotes(List<Integer> voters) {
+        return countRemaining(voters) - (voters.size() / 2 + 1);
     }
 
     /// Whether a partition goes on taking writes with `acks=all`.
