@@ -312,7 +312,14 @@ public final class SimRaft {
         var candidates = followers(leader, leader.log().branch().voters).stream()
                 .filter(log -> log != leader.log() && nodes.contains(log.node()))
                 .toList();
-        if (!candidates.isEmpty()) runElection(candidates.get(random.nextInt(candidates.size())), true);
+        if (candidates.isEmpty()) return;
+        var successor = candidates.get(random.nextInt(candidates.size()));
+        runElection(successor, true);
+        if (leader.hasEnded() || successor.storage().term() <= leader.term()) return;
+        // A leader whose disk hangs cannot vote, but steps down when its successor refuses a heartbeat.
+        send(successor.node(), leader.log().node(), () -> {
+            if (!leader.hasEnded() && leader.log().isRunning()) leader.log().stepDown("its successor refuses it");
+        });
     }
 
     /// @param leaderHasLeft whether the leader is known to be gone; otherwise voters that had contact with it

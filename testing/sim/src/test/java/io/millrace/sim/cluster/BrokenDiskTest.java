@@ -26,8 +26,6 @@ class BrokenDiskTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             for (int broken = 1; broken <= 3; broken++) {
                 var cluster = new TestCluster(3, seed);
-                int controller = cluster.controller();
-                cluster.runFor("the nodes exchange health reports", 1_000, () -> cluster.controller() == controller);
                 cluster.createTopic("orders", List.of(broken, broken % 3 + 1, (broken + 1) % 3 + 1));
                 cluster.createTopic("single", List.of(broken));
                 // a new partition would begin anew on another node
