@@ -11,6 +11,7 @@ import io.millrace.sim.host.HostNetwork;
 import io.millrace.sim.host.SimRaft;
 import io.millrace.sim.host.SimVoterStorage;
 import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.host.Timeline;
 import io.millrace.sim.workload.Workload;
 import io.millrace.sim.workload.WorkloadContext;
 import io.millrace.sim.workload.Workloads;
@@ -44,6 +45,7 @@ final class SicknessRun {
     private static final int POLL_MS = 50;
 
     private final SimulationContext simulation;
+    private final Timeline timeline;
     private final HostNetwork network;
     private final List<ClusterNode> nodes;
     private final InvariantChecker checker;
@@ -57,6 +59,7 @@ final class SicknessRun {
     SicknessRun(
             SimulationContext simulation, List<ClusterNode> nodes, InvariantChecker checker, SplittableRandom random) {
         this.simulation = simulation;
+        this.timeline = new Timeline(simulation.eventQueue());
         this.network = simulation.network();
         this.nodes = nodes;
         this.checker = checker;
@@ -77,7 +80,7 @@ final class SicknessRun {
                 () -> image().properties().voters().size() >= 3);
         var first = drawSickness();
         if (!hasUpgrade && (first == Sickness.LOSSY_LINKS || first.boundMs() == 0 || random.nextInt(8) == 0))
-            runFor(COLD_MS);
+            timeline.runFor(COLD_MS);
         var workloads = Workloads.drawWithTimedWrites(context, deadlines);
         workloads.forEach(Workload::start);
         if (hasUpgrade) upgrade();
@@ -94,8 +97,8 @@ final class SicknessRun {
     }
 
     private void runEpisode(Sickness sickness) {
-        if (sickness == Sickness.LOSSY_LINKS) runFor((int) Math.max(0, lastStartMs + COLD_MS - nowMs()));
-        runFor(SETTLE_MS + random.nextInt(1_000));
+        if (sickness == Sickness.LOSSY_LINKS) timeline.runFor(Math.max(0, lastStartMs + COLD_MS - timeline.nowMs()));
+        timeline.runFor(SETTLE_MS + random.nextInt(1_000));
         // TCP backs off, so a node may be demoted just after its fault has ended
         await("A5", "all nodes are active and in sync before the next fault", this::isWhole);
         var sick = pick(nodes);
@@ -125,9 +128,10 @@ final class SicknessRun {
 
     /// Lets a condition last until writes have been quick for a while, or should have been.
     private void observe(Sickness sickness) {
-        long endMs = nowMs() + sickness.boundMs() + (sickness == Sickness.ANY_PARTITION ? -1_000 : OBSERVATION_MS);
-        runFor(OBSERVATION_MS);
-        while (nowMs() < endMs && deadlines.calmMs() < OBSERVATION_MS) runFor(POLL_MS);
+        long endMs =
+                timeline.nowMs() + sickness.boundMs() + (sickness == Sickness.ANY_PARTITION ? -1_000 : OBSERVATION_MS);
+        timeline.runFor(OBSERVATION_MS);
+        while (timeline.nowMs() < endMs && deadlines.calmMs() < OBSERVATION_MS) timeline.runFor(POLL_MS);
     }
 
     private void inject(Sickness sickness, ClusterNode sick, ClusterNode other) {
@@ -161,7 +165,7 @@ final class SicknessRun {
             }
             case SHORT_PAUSE -> {
                 process(sick).process().setPaused(true);
-                runFor(200);
+                timeline.runFor(200);
                 process(sick).process().setPaused(false);
             }
             case DISTANCE -> {
@@ -197,9 +201,9 @@ final class SicknessRun {
         for (int i = 0; i < 3; i++) {
             if (!isDemoted(node)) disturb("a flap of node " + node.id(), Sickness.FLAPPING.boundMs());
             forLinksOf(node, network::cut);
-            runFor(downMs);
+            timeline.runFor(downMs);
             network.heal();
-            runFor(upMs);
+            timeline.runFor(upMs);
         }
     }
 
@@ -208,7 +212,7 @@ final class SicknessRun {
         disturb("the loss of the healthy node " + node.id(), LOSS_BOUND_MS);
         deadlines.setExtraLatencyMs(RESTART_BOUND_MS);
         node.host().kill();
-        runFor(LOSS_BOUND_MS + 1_000);
+        timeline.runFor(LOSS_BOUND_MS + 1_000);
         start(node);
     }
 
@@ -231,7 +235,7 @@ final class SicknessRun {
     }
 
     private void upgrade() {
-        runFor(1_000);
+        timeline.runFor(1_000);
         for (var node : nodes) {
             disturb("the upgrade of node " + node.id(), RESTART_BOUND_MS);
             node.shutDown();
@@ -257,7 +261,7 @@ final class SicknessRun {
 
     private void start(ClusterNode node) {
         node.start();
-        lastStartMs = nowMs();
+        lastStartMs = timeline.nowMs();
     }
 
     private boolean isWhole() {
@@ -295,21 +299,8 @@ final class SicknessRun {
         return value;
     }
 
-    private long nowMs() {
-        return simulation.eventQueue().elapsedMs();
-    }
-
-    private void runFor(int ms) {
-        long endMs = nowMs() + ms;
-        while (nowMs() < endMs) simulation.eventQueue().step();
-    }
-
     private void await(String invariant, String what, BooleanSupplier condition) {
-        long endMs = nowMs() + RETURN_TIMEOUT_MS;
-        while (!condition.getAsBoolean()) {
-            if (nowMs() > endMs)
-                throw new InvariantViolation(invariant, "not within the time limit: %s; %s".formatted(what, checker));
-            runFor(POLL_MS);
-        }
+        if (!timeline.runUntil(RETURN_TIMEOUT_MS, condition))
+            throw new InvariantViolation(invariant, "not within the time limit: %s; %s".formatted(what, checker));
     }
 }
