@@ -95,8 +95,9 @@ final class Cluster implements AutoCloseable {
     }
 
     /// Starts one more node, and waits only until that node is ready.
-    void joinWithoutWaiting() {
-        launch(node(1).invitation().toArray(String[]::new)).awaitReady();
+    void joinWithoutWaiting(String... options) {
+        launch(Stream.concat(node(1).invitation().stream(), Stream.of(options)).toArray(String[]::new))
+                .awaitReady();
     }
 
     /// Waits until all nodes are up, and all voters and replicas in sync.

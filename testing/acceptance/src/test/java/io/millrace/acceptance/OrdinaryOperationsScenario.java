@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -25,8 +26,15 @@ class OrdinaryOperationsScenario {
 
     @Test
     void noNodeLogsAnError() throws Exception {
-        var settings =
-                Map.of(MIN_IN_SYNC, "2", "cluster.session.timeout.ms", "60000", "offsets.topic.num.partitions", "6");
+        var settings = Map.of(
+                MIN_IN_SYNC,
+                "2",
+                "cluster.session.timeout.ms",
+                "60000",
+                "offsets.topic.num.partitions",
+                "6",
+                "broker.rack",
+                "a");
         try (var cluster = Cluster.start(3, new Millrace(), settings)) {
             useTopics(cluster);
 
@@ -38,9 +46,12 @@ class OrdinaryOperationsScenario {
             cluster.node(1).awaitLog("millrace config set min.insync.replicas=3 --broker default");
             cluster.awaitHealthy();
 
-            cluster.joinWithoutWaiting();
+            cluster.joinWithoutWaiting("--rack", "b");
+            awaitVoters(cluster, List.of(1, 2, 4));
             cluster.run("node", "remove", "4", "--yes");
             cluster.node(4).process().awaitExit(Await.DEFAULT_TIMEOUT);
+
+            awaitVoters(cluster, List.of(1, 2, 3));
 
             for (int id = 1; id <= 3; id++) cluster.node(id).signal("TERM");
             for (int id = 1; id <= 4; id++) {
@@ -74,6 +85,17 @@ class OrdinaryOperationsScenario {
                     "the end of the move",
                     () -> TestTopics.get(admin.listPartitionReassignments().reassignments())
                             .isEmpty());
+        }
+    }
+
+    private static void awaitVoters(Cluster cluster, List<Integer> expected) {
+        try (var admin = cluster.node(1).admin()) {
+            Await.until(
+                    "the voters " + expected,
+                    () -> TestTopics.get(admin.describeMetadataQuorum().quorumInfo()).voters().stream()
+                            .map(QuorumInfo.ReplicaState::replicaId)
+                            .toList()
+                            .equals(expected));
         }
     }
 

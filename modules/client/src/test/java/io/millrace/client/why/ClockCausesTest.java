@@ -2,6 +2,7 @@ package io.millrace.client.why;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.activity.ClientError;
@@ -46,5 +47,7 @@ class ClockCausesTest {
                 ClientCauses.ofWriters("orders", List.of(client)).getFirst().advice();
 
         assertTrue(advice.startsWith("Check the clocks of the nodes"), advice);
+        assertTrue(ClientCauses.areTimestampsRefused("orders", List.of(client)));
+        assertFalse(ClientCauses.areTimestampsRefused("payments", List.of(client)));
     }
 }

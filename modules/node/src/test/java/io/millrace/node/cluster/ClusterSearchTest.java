@@ -144,6 +144,22 @@ class ClusterSearchTest {
     }
 
     @Test
+    void aNodeWithAListenerOfItsOwnDoesNotTakeAPublishedName() throws Exception {
+        try (var own = new ReservedPort()) {
+            var config = NodeConfig.of(Map.of(
+                    "log.dirs", dir.toString(), "cluster.listen", own.address().toString()));
+            var options = new JoinOptions(Optional.empty(), Optional.of(key), false)
+                    .withPeers(new PeerList(List.of(address), null, List.of(address)));
+            var search = new ClusterSearch(config, options, false, Uuid.randomUuid(), clock, _ -> {
+                throw new InterruptedException("it waits");
+            });
+
+            assertThrows(InterruptedException.class, () -> search.run(Duration.ZERO));
+            assertEquals(own.address(), search.config().clusterListener());
+        }
+    }
+
+    @Test
     void aLoadBalancerOrAnOutdatedNameIsNotTakenForThisNode() throws Exception {
         var own = new PeerAnswer.Empty("own", "");
         var answers =
