@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumMessages.HeartbeatRequest;
@@ -50,9 +51,7 @@ final class VoterReconfiguration {
     /// For how long a failed node is passed over. It doubles with each failure in a row.
     private long failurePauseNs = RETRY_DELAY_NS;
 
-    /// The nodes whose release balances votes, according to their heartbeats.
-    private final Set<Integer> upgradedNodes = new HashSet<>();
-
+    private final NodeReleases releases = new NodeReleases();
     private boolean isOwnVoteNext;
 
     /// @param lostNodes the nodes that have been down for so long that their votes move
@@ -96,14 +95,13 @@ final class VoterReconfiguration {
         var unresponsive = new HashSet<>(failedNodes);
         for (var voter : state.voterStatuses())
             if (voter.contactAgeMs() > Quorum.CONTACT_TIMEOUT.toMillis()) unresponsive.add(voter.node());
-        boolean mayHaveOlderNode =
-                image.nodes().stream().anyMatch(node -> !node.isFenced() && !upgradedNodes.contains(node.id()));
-        return new VoterSelection.Observations(lostNodes.get(), unresponsive, mayHaveOlderNode);
+        var lost = lostNodes.get();
+        var present = image.nodes().stream().map(Node::id).filter(id -> !lost.contains(id));
+        return new VoterSelection.Observations(lost, unresponsive, releases.of(present.toList()));
     }
 
     void onHeartbeat(HeartbeatRequest heartbeat) {
-        if (heartbeat.isOlderRelease()) upgradedNodes.remove(heartbeat.node());
-        else if (heartbeat.isReady()) upgradedNodes.add(heartbeat.node());
+        releases.onHeartbeat(heartbeat);
     }
 
     /// Whether the next step moves the vote of this node, which another controller has to do.

@@ -1,7 +1,6 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.image.Node;
-import io.millrace.model.VoterCount;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,7 +11,7 @@ import java.util.function.Predicate;
 /// Chooses the voters that a set of nodes should have. The choice does not depend on who votes now, so the same
 /// nodes get the same voters in whatever order they have joined, failed and returned.
 ///
-/// Invariant: if the nodes are in three or more racks, no rack has a majority of the voters.
+/// Invariant: if the nodes are in three or more racks, no rack has a majority of [VoterCount#forRacks] voters.
 final class TargetVoters {
 
     private TargetVoters() {}
@@ -22,8 +21,7 @@ final class TargetVoters {
     ///
     /// @param nodes        the nodes that can vote
     /// @param isLastResort nodes that are chosen only if there are too few others
-    static List<Node> among(Collection<Node> nodes, Predicate<Node> isLastResort) {
-        int count = countFor(nodes);
+    static List<Node> among(Collection<Node> nodes, int count, Predicate<Node> isLastResort) {
         var remaining = new ArrayList<>(nodes);
         var voters = new ArrayList<Node>();
         var preference = Comparator.<Node, Boolean>comparing(isLastResort::test)
@@ -36,10 +34,6 @@ final class TargetVoters {
             remaining.remove(voters.getLast());
         }
         return voters;
-    }
-
-    static int countFor(Collection<Node> nodes) {
-        return VoterCount.forRacks(nodes.stream().map(Node::rack).toList());
     }
 
     private static long countInRack(Collection<Node> nodes, String rack) {

@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.placement.NodeSettings;
+import io.millrace.model.VoterCount;
 import io.millrace.model.tolerance.Loss;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,12 +22,19 @@ public final class VoterSelection {
     /// The fewest voters of which one may fail.
     static final int MIN_REDUNDANT_VOTERS = 3;
 
+    /// Whether the nodes that are not lost run a release that balances votes. An older release chooses the number
+    /// of voters without regard to racks, and its `cluster wait` waits for that number.
+    public enum Releases {
+        ALL_UPGRADED,
+        UNKNOWN,
+        SOME_OLDER
+    }
+
     /// What the controller knows about nodes besides the image.
     ///
-    /// @param lost             nodes that have been down for longer than the grace time
-    /// @param unresponsive     voters that are out of contact, and nodes that have just failed to become voters
-    /// @param mayHaveOlderNode whether a running node may have a release that does not balance votes
-    public record Observations(Set<Integer> lost, Set<Integer> unresponsive, boolean mayHaveOlderNode) {}
+    /// @param lost         nodes that have been down for longer than the grace time
+    /// @param unresponsive voters that are out of contact, and nodes that have just failed to become voters
+    public record Observations(Set<Integer> lost, Set<Integer> unresponsive, Releases releases) {}
 
     private final ClusterImage image;
     private final List<Integer> current;
@@ -64,8 +72,8 @@ public final class VoterSelection {
                 && nodes(current).filter(this::isEligible).count() == current.size();
         // A voter that is down is expected back, and the quorum takes no further risk meanwhile.
         if (isOnlyForBalance && nodes(current).anyMatch(this::isDown)) return current;
-        // An older node would add the voters again as the controller, and its `cluster wait` waits for them.
-        if (isOnlyForBalance && target.size() < current.size() && observations.mayHaveOlderNode()) return current;
+        if (isOnlyForBalance && target.size() < current.size() && observations.releases() == Releases.UNKNOWN)
+            return current;
         return stepsTowards(target).stream()
                 .filter(voters -> voters.contains(leader) || nodes(current).anyMatch(this::isSuccessor))
                 .min(Comparator.comparingInt(
@@ -78,8 +86,11 @@ public final class VoterSelection {
     private List<Integer> target() {
         var eligible = image.nodes().stream().filter(this::isEligible).toList();
         if (eligible.size() < MIN_REDUNDANT_VOTERS) return targetOfTooFew(eligible);
-        boolean isShrinking = TargetVoters.countFor(eligible) < current.size();
-        return TargetVoters.among(eligible, node -> isShrinking && isDown(node)).stream()
+        int count = observations.releases() == Releases.SOME_OLDER
+                ? VoterCount.forNodes(eligible.size())
+                : VoterCount.forRacks(eligible.stream().map(Node::rack).toList());
+        boolean isShrinking = count < current.size();
+        return TargetVoters.among(eligible, count, node -> isShrinking && isDown(node)).stream()
                 .map(Node::id)
                 .toList();
     }
@@ -146,7 +157,7 @@ public final class VoterSelection {
         var voters = new TreeSet<>(nodes(current).map(Node::id).toList());
         var successors = image.nodes().stream().filter(this::isSuccessor).toList();
         if (!successors.isEmpty() && successors.stream().noneMatch(node -> voters.contains(node.id())))
-            voters.add(TargetVoters.among(successors, _ -> false).getFirst().id());
+            voters.add(TargetVoters.among(successors, 1, _ -> false).getFirst().id());
         return List.copyOf(voters);
     }
 

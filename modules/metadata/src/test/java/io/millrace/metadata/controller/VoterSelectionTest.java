@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.VoterSelection.Observations;
+import io.millrace.metadata.controller.VoterSelection.Releases;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.Collections;
 import java.util.List;
@@ -123,9 +124,14 @@ class VoterSelectionTest {
     @Test
     void fiveVotersStayUntilAllNodesAreUpgraded() {
         var voters = List.of(1, 2, 3, 4, 5);
-        var mixed = new Observations(Set.of(), Set.of(), true);
+        var mixed = new Observations(Set.of(), Set.of(), Releases.SOME_OLDER);
+        var unknown = new Observations(Set.of(), Set.of(), Releases.UNKNOWN);
+        var three = List.of(1, 4, 5);
 
         assertEquals(voters, VoterSelection.select(inRacks("aaabc").image(), voters, 1, mixed));
+        assertEquals(voters, VoterSelection.select(inRacks("aaabc").image(), three, 1, mixed));
+        assertEquals(voters, VoterSelection.select(inRacks("aaabc").image(), voters, 1, unknown));
+        assertEquals(three, VoterSelection.select(inRacks("aaabc").image(), three, 1, unknown));
         assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aabc").image(), List.of(1, 2, 3), 1, mixed));
     }
 
@@ -135,7 +141,8 @@ class VoterSelectionTest {
         var voters = List.of(1, 2, 3, 4, 5);
         assertEquals(
                 voters,
-                VoterSelection.select(cluster.image(), voters, 1, new Observations(Set.of(), Set.of(4), false)));
+                VoterSelection.select(
+                        cluster.image(), voters, 1, new Observations(Set.of(), Set.of(4), Releases.ALL_UPGRADED)));
         cluster.fence(4);
         assertEquals(voters, VoterSelection.select(cluster.image(), voters, 1, ALL_WELL));
     }
@@ -157,7 +164,7 @@ class VoterSelectionTest {
 
     @Test
     void aNodeThatCannotOpenALogIsPassedOver() {
-        var observations = new Observations(Set.of(), Set.of(2), false);
+        var observations = new Observations(Set.of(), Set.of(2), Releases.ALL_UPGRADED);
         assertEquals(List.of(1, 3, 4), VoterSelection.select(inRacks("aaaa").image(), List.of(1), 1, observations));
     }
 
@@ -206,7 +213,7 @@ class VoterSelectionTest {
     private static List<Integer> afterLossOf(int id, TestController cluster, Integer... current) {
         cluster.fence(id);
         return VoterSelection.select(
-                cluster.image(), List.of(current), 2, new Observations(Set.of(id), Set.of(), false));
+                cluster.image(), List.of(current), 2, new Observations(Set.of(id), Set.of(), Releases.ALL_UPGRADED));
     }
 
     /// A node for each letter.

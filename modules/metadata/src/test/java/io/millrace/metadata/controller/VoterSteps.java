@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.millrace.metadata.controller.VoterSelection.Observations;
+import io.millrace.metadata.controller.VoterSelection.Releases;
 import io.millrace.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Set;
 /// Follows [VoterSelection] until the voters stay the same.
 final class VoterSteps {
 
-    static final Observations ALL_WELL = new Observations(Set.of(), Set.of(), false);
+    static final Observations ALL_WELL = new Observations(Set.of(), Set.of(), Releases.ALL_UPGRADED);
 
     private VoterSteps() {}
 
