@@ -56,6 +56,8 @@ public final class VoterSelection {
     public static List<Integer> select(
             ClusterImage image, List<Integer> current, int leader, Observations observations) {
         var selection = new VoterSelection(image, current, leader, observations);
+        // A removed voter can still win an election. It is about to stop, so it must not make itself indispensable.
+        if (image.node(leader).isEmpty() && selection.nodes(current).findAny().isPresent()) return current;
         return isCandidate(image, leader) ? selection.nextStep() : selection.withSuccessor();
     }
 

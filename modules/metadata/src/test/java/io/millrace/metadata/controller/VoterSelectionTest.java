@@ -54,6 +54,13 @@ class VoterSelectionTest {
     }
 
     @Test
+    void aRemovedVoterThatIsElectedChangesNoVotes() {
+        var cluster = TestController.withNodes(1, 2, 3);
+        remove(cluster, 3);
+        assertEquals(List.of(1, 2, 3), next(cluster, 3, 1, 2, 3));
+    }
+
+    @Test
     void ofTooManyVotersTheActiveOnesStay() {
         var cluster = TestController.withNodes(1, 2, 3, 4, 5);
         remove(cluster, 5);
