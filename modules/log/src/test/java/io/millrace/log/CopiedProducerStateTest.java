@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.CrashingDisk;
 import io.millrace.log.producer.ProducerStateTable.Check;
+import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,6 +99,25 @@ class CopiedProducerStateTest {
             }
         }
         assertTrue(restarted > 4, "crashes after the restart of the log");
+    }
+
+    /// The directory was copied over an earlier copy.
+    @Test
+    void anOldSegmentThatIsBackDoesNotReplaceTheState() throws IOException {
+        replica.open().append(LogFixture.batch(1, 10, 1), 1);
+        replica.log().write();
+        replica.work.runCommits();
+        var segment = replica.file(0, LogFileNames.LOG_SUFFIX);
+        var earlier = replica.disk.bytes(segment);
+        replica.log().truncateFullyAndStartAt(3, snapshotOfLeader());
+        replica.log().append(LogFixture.batch(1, 10, 1), 1);
+        replica.log().write();
+        replica.work.runCommits();
+        replica.kill();
+        replica.disk.replaceContent(segment, earlier);
+
+        assertEquals(4, replica.open().endOffset());
+        assertInstanceOf(Check.Duplicate.class, retry());
     }
 
     @Test

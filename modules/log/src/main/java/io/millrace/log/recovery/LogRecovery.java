@@ -347,9 +347,10 @@ public final class LogRecovery {
     }
 
     /// Whether the log can be used beyond the gap, if any, between a segment that ends at `end` and the next one,
-    /// which begins at `next`. If the missing records were acknowledged, quarantines their offsets first.
+    /// which begins at `next`. If the missing records were acknowledged and not deleted, quarantines them first.
     private boolean canContinueAfterGap(long end, long next) throws IOException {
-        if (end < next && next <= durablePoint && !quarantine.contains(end)) quarantineMissing(end, next);
+        boolean isNeeded = next > startOffset && next <= durablePoint;
+        if (end < next && isNeeded && !quarantine.contains(end)) quarantineMissing(end, next);
         return end == next || quarantine.contains(end);
     }
 
