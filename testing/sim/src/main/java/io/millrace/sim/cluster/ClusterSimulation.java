@@ -233,6 +233,7 @@ public final class ClusterSimulation implements Simulation {
 
     private void recover(List<Workload> workloads) {
         nemesis.healAll();
+        if (hasRollbacks) simulation.raft().stopWaitingFor(invariantChecker::isRemoved);
         boolean isStoreDown = tiering != null && tiering.mayStayDown();
         long recoveredByMs = simulation.eventQueue().elapsedMs() + RECOVERY_TIMEOUT_MS;
         await("L3", "all nodes have the same cluster image", recoveredByMs, this::haveSameImage);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /// The simulated Raft quorum of the metadata log. It replaces the protocol, and gives the same guarantees.
@@ -37,6 +38,7 @@ public final class SimRaft {
 
     private final Map<Integer, SimMetadataLog> openLogs = new TreeMap<>();
     private RaftBranch root = new RaftBranch();
+    private IntPredicate isGone = _ -> false;
     private long tickCount;
 
     SimRaft(SimulationContext simulation, RandomGenerator random) {
@@ -74,6 +76,11 @@ public final class SimRaft {
     /// Gives the voters their longest election timeout, as after an overload.
     public void backOffElections() {
         openLogs.values().forEach(SimMetadataLog::backOff);
+    }
+
+    /// Ends the wait of a [FirstElection] for voters that will never start, in runs that are shorter than that wait.
+    public void stopWaitingFor(IntPredicate gone) {
+        isGone = gone;
     }
 
     /// Whether the node has won the latest election.
@@ -343,7 +350,10 @@ public final class SimRaft {
                         .mapToLong(voter -> voter.storage().term())
                         .max()
                         .orElseThrow());
-        var decision = log.decideElection(supporters.size(), known);
+        int gone = (int) voters.stream()
+                .filter(node -> isGone.test(node) && !areConnected(log, node))
+                .count();
+        var decision = log.decideElection(supporters.size() + gone, known);
         if (decision == FirstElection.Decision.WAIT) return;
         long term = 1
                 + (decision == FirstElection.Decision.SKIP_TERMS
