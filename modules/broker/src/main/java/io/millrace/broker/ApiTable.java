@@ -60,6 +60,7 @@ import io.millrace.broker.group.StreamsGroupDescribeHandler;
 import io.millrace.broker.group.StreamsGroupHeartbeatHandler;
 import io.millrace.broker.group.SyncGroupHandler;
 import io.millrace.broker.group.TxnOffsetCommitHandler;
+import io.millrace.broker.pause.CandidatesHandler;
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.broker.push.PushHandler;
 import io.millrace.broker.security.AccessQuestionHandler;
@@ -222,11 +223,11 @@ public final class ApiTable {
         register(ApiKeys.HEARTBEAT, 0, 4, new HeartbeatHandler(groups));
         register(ApiKeys.LEAVE_GROUP, 0, 5, new LeaveGroupHandler(groups));
         register(ApiKeys.SYNC_GROUP, 0, 5, new SyncGroupHandler(groups));
-        register(ApiKeys.DESCRIBE_GROUPS, 0, 6, new DescribeGroupsHandler(groups));
+        register(ApiKeys.DESCRIBE_GROUPS, 0, 6, groups.splitWaits().addTo(new DescribeGroupsHandler(groups)));
         var listed = new OtherReadersHandler(new ListGroupsHandler(groups), groups, groups::submitToAll, shards);
         var listGroups =
                 new GroupPositionsHandler(new SequentialHandler<>(listed, loops, _ -> true), groups, shareStore, loops);
-        register(ApiKeys.LIST_GROUPS, 0, 5, listGroups);
+        register(ApiKeys.LIST_GROUPS, 0, 5, new CandidatesHandler(listGroups, groups::submitToAll));
         register(ApiKeys.SASL_HANDSHAKE, 0, 1, SaslHandlers::handshake);
         register(ApiKeys.API_VERSIONS, 0, 5, new ApiVersionsHandler(this::rows, context.nodeId()));
         register(ApiKeys.CREATE_TOPICS, 2, 7, new CreateTopicsHandler(context.topicCreator(), barrier, configs));

@@ -122,7 +122,8 @@ public record BrokerContext(
                 shardContext.clock(),
                 limits.fetchMaxBytes(),
                 SessionLimits.forHeap(ClientState.FETCH_SESSIONS, limits.fetchSessions()),
-                new Random(shardContext.incarnation().getMostSignificantBits()));
+                new Random(shardContext.incarnation().getMostSignificantBits()),
+                groups.fetchPauses());
         ClientState.FETCH_SESSIONS.exportUsage(shardContext.metrics(), handler::sessionsPercent);
         return handler;
     }

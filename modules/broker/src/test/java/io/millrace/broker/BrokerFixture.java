@@ -1,6 +1,9 @@
 package io.millrace.broker;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import io.millrace.broker.group.GroupCoordinator;
+import io.millrace.broker.pause.FetchPauses;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
@@ -85,5 +88,10 @@ public final class BrokerFixture extends ShardFixture {
                 LoggerLevels.NONE,
                 NodeSettingsCheck.NONE,
                 Uuid::randomUuid));
+    }
+
+    /// For topics without splits.
+    public FetchPauses fetchPauses() {
+        return new FetchPauses(shards, _ -> fail("a fetch has asked the coordinators"), clock);
     }
 }

@@ -104,7 +104,8 @@ class LeaderRedirectTest {
                         new FetchTopic().setTopicId(BrokerFixture.ORDERS).setPartitions(List.of(partition))));
         var coldReads = new ColdReads(new FileTaskRunner(fixture.logDirectory::runOnFileThread));
         var kept = new SessionLimits(10, 100);
-        var handler = new FetchHandler(fixture.shards, coldReads, fixture.clock, 1 << 20, kept, new Random(1));
+        var handler = new FetchHandler(
+                fixture.shards, coldReads, fixture.clock, 1 << 20, kept, new Random(1), fixture.fetchPauses());
         return TestRequests.encoded(handler.handle(requestContext(ApiKeys.FETCH, 17), request), 17);
     }
 

@@ -276,6 +276,12 @@ public final class TopicSettings {
             .doc("For how long after a growth in key order producers may use the old number of partitions. Later they"
                     + " are only reported, and hold up no group. It should cover their metadata.max.age.ms.");
 
+    public static final ConfigKey<String> SPLIT_WAIT_GROUPS = ConfigKey.oneOf(
+                    "split.wait.groups", "all", "all", "existing")
+            .doc(
+                    "Which consumer groups read a new partition only after the earlier records of its keys: all, or only"
+                            + " the groups that existed when the topic grew. Later groups then never wait, but may get keys out of order.");
+
     /// Whether a record is on the disk before it is acknowledged: with `durability=fsync`, and with
     /// `flush.messages=1`, which says the same in Kafka.
     public static boolean isSyncedBeforeResponse(ConfigValues values) {
@@ -302,6 +308,7 @@ public final class TopicSettings {
             KEEP_ORDER,
             SPLIT_QUIET,
             SPLIT_TIMEOUT,
+            SPLIT_WAIT_GROUPS,
             PREALLOCATE,
             RECORD_VALIDATION,
             REPLICATION_FACTOR,

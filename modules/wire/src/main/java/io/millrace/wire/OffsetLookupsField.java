@@ -1,7 +1,9 @@
 package io.millrace.wire;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.OffsetLookups;
+import io.millrace.model.activity.ParentReading;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -10,14 +12,14 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Message;
 
-/// A group coordinator's question about the [OffsetLookups] of a client, as a tagged field of a ListOffsets
+/// A group coordinator's question about the [ParentReading] of a client, as a tagged field of a ListOffsets
 /// request without topics. The answer has the same tag.
 ///
 /// @param address the client's IP address
 public record OffsetLookupsField(PartitionId partition, String address, String clientId) {
 
     private static final int PARTITION_BYTES = 2 * Long.BYTES + Integer.BYTES;
-    private static final int ANSWER_BYTES = 3 * Long.BYTES;
+    private static final int LOOKUPS_BYTES = 3 * Long.BYTES;
 
     public ListOffsetsRequestData toRequest() {
         byte[] client = (address + ' ' + clientId).getBytes(StandardCharsets.UTF_8);
@@ -38,18 +40,24 @@ public record OffsetLookupsField(PartitionId partition, String address, String c
         });
     }
 
-    public static ListOffsetsResponseData toResponse(OffsetLookups lookups) {
-        var contents = ByteBuffer.allocate(ANSWER_BYTES)
-                .putLong(lookups.end())
-                .putLong(lookups.endAgeMs())
-                .putLong(lookups.otherAgeMs());
+    public static ListOffsetsResponseData toResponse(ParentReading reading) {
+        var contents = ByteBuffer.allocate(LOOKUPS_BYTES + 2 * Long.BYTES)
+                .putLong(reading.lookups().end())
+                .putLong(reading.lookups().endAgeMs())
+                .putLong(reading.lookups().otherAgeMs())
+                .putLong(reading.behindAgeMs())
+                .putLong(reading.fetchIdleMs());
         return PrivateTag.OFFSET_LOOKUPS.add(contents.array(), new ListOffsetsResponseData());
     }
 
-    public static OffsetLookups answer(Message response) {
+    /// Nodes of 0.5 tell only the lookups.
+    public static ParentReading answer(Message response) {
         return PrivateTag.OFFSET_LOOKUPS
-                .find(response, ANSWER_BYTES)
-                .map(in -> new OffsetLookups(in.getLong(), in.getLong(), in.getLong()))
-                .orElse(OffsetLookups.NONE);
+                .find(response, LOOKUPS_BYTES)
+                .map(in -> new ParentReading(
+                        new OffsetLookups(in.getLong(), in.getLong(), in.getLong()),
+                        in.hasRemaining() ? in.getLong() : ClientReport.NEVER,
+                        in.hasRemaining() ? in.getLong() : ClientReport.NEVER))
+                .orElse(ParentReading.UNKNOWN);
     }
 }

@@ -33,6 +33,8 @@ public enum PrivateTag {
     PRODUCER_SNAPSHOT(20_000),
     PURGE_POINT(20_001),
     SEGMENT_AGE(20_002),
+    /// The consumer group for which the records are read, as text.
+    READER_GROUP(20_143),
 
     // ListOffsets, DeleteRecords
     DELAYED_RECORDS(20_000),
@@ -62,6 +64,8 @@ public enum PrivateTag {
     OWN_OFFSET(20_024),
     GENERATION(20_043),
     OTHER_READERS(20_050),
+    CANDIDATE_GROUPS(20_144),
+    SPLIT_WAITS(20_145),
     LISTED_COORDINATORS(20_180),
     DELETED_UNREAD(20_095),
     /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.

@@ -94,7 +94,11 @@ class KeepOrderScenario {
 
     @Test
     void theCommandTheRouteAndAFileGrowInOrder() {
-        assertSays(0, GROW + " --dry-run", "would change topic @: partitions 2 -> 4, in key order");
+        assertSays(
+                0,
+                GROW + " --dry-run",
+                "would change topic @: partitions 2 -> 4, in key order",
+                "split.wait.groups=existing");
         assertSays(1, "topic alter @ --partitions 3 --keep-order", "multiple");
         assertSays(0, GROW + " --json", "\"keepOrder\":true");
         send(200, "PATCH", "topics/@", "{'num_partitions': 8, 'keep_order': true}");

@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.CliRun;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -46,8 +49,7 @@ class SplitWaitScenario {
         grow();
         try (var member = member(topic, group, "consumer", "earliest")) {
             assertEquals(List.of("parent"), poll(member));
-            var described = run("group describe " + group).out();
-            assertTrue(described.contains("held up      in " + topic + ", partition 1"), described);
+            awaitHeldUp(member);
             var why = run("why " + group).out();
             var command = "config set split.wait=false --group " + group;
             assertTrue(why.contains("partition 0 up to offset 1") && why.contains(command), why);
@@ -99,26 +101,54 @@ class SplitWaitScenario {
         grow();
         try (var member = member(topic, group, "consumer", "latest")) {
             awaitAssignment(member);
-            member.position(new TopicPartition(topic, 0));
+            member.position(new TopicPartition(topic, 1));
             write(1, "new");
             assertEquals(List.of("new"), poll(member));
         }
     }
 
     @Test
+    void aJobThatLeavesDuringItsWaitIsReportedAndItsTopicCanExemptLaterGroups() {
+        write(0, "parent");
+        grow();
+        try (var member = member(topic, group, "classic", "earliest")) {
+            assertEquals(List.of("parent"), poll(member));
+            awaitHeldUp(member);
+        }
+        Await.until(
+                "the report", () -> run("why " + group).out().contains("stopped without the records of partition 1"));
+        run("topic alter %s --config split.wait.groups=existing".formatted(topic))
+                .exits(0);
+        assertDoesNotWait(group);
+    }
+
+    @Test
     void theGroupsOfKafkasConsoleConsumerDoNotWait() {
         write(0, "parent");
         grow();
-        try (var member = member(topic, "console-consumer-4711", "classic", "latest")) {
-            awaitAssignment(member);
-            assertEquals(2, member.assignment().size());
+        assertDoesNotWait("console-consumer-4711");
+    }
+
+    private void assertDoesNotWait(String groupId) {
+        try (var member = member(topic, groupId, "classic", "earliest")) {
+            var values = new TreeSet<>(poll(member));
+            if (values.size() < 2) values.addAll(poll(member));
+            assertEquals(Set.of("parent", "child"), values);
+            assertFalse(run("why " + groupId).out().contains("after a timeout"));
         }
+    }
+
+    private void awaitHeldUp(KafkaConsumer<String, String> member) {
+        Await.until("the group is held up", () -> {
+            assertEquals(0, member.poll(Duration.ofMillis(50)).count());
+            return run("group describe " + group).out().contains("held up      in " + topic + ", partition 1");
+        });
     }
 
     private void assertGetsTheChildAfterOneRecord(String name) {
         try (var member = member(name, group, "classic", "earliest")) {
             assertEquals(List.of("parent"), poll(member));
-            assertEquals(1, member.assignment().size());
+            assertEquals(0, member.poll(Duration.ofMillis(300)).count());
             member.commitSync(Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(1)));
             assertEquals(List.of("child"), poll(member));
         }

@@ -3,8 +3,7 @@ package io.millrace.broker.activity;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.activity.ClientReport;
-import io.millrace.model.activity.OffsetLookups;
+import io.millrace.model.activity.ParentReading;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
@@ -19,10 +18,9 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
 
     /// What one event loop knows of a client.
-    private record Seen(OffsetLookups lookups, long fetchIdleMs) {
+    private record Seen(ParentReading reading, boolean hasAddress) {
 
-        /// For a loop that does not answer: the client may have asked for anything there.
-        static final Seen UNKNOWN = new Seen(new OffsetLookups(-1, 0, 0), ClientReport.NEVER);
+        static final Seen UNKNOWN = new Seen(ParentReading.UNKNOWN, true);
     }
 
     private final ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> ordinary;
@@ -74,23 +72,33 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         }
     }
 
-    /// A client that has not fetched since its lookup may still ask for another offset.
     private Promise<ListOffsetsResponseData> answer(RequestContext context, OffsetLookupsField question) {
         return shards.collect(context.shard(), owner -> ofLoop(owner, question), () -> List.of(Seen.UNKNOWN))
-                .map(loops -> {
-                    var all = loops.stream().flatMap(List::stream).toList();
-                    var merged = all.stream().map(Seen::lookups).reduce(OffsetLookups.NONE, OffsetLookups::merge);
-                    boolean hasFetched = all.stream().anyMatch(seen -> seen.fetchIdleMs() <= merged.endAgeMs());
-                    return OffsetLookupsField.toResponse(hasFetched ? merged : OffsetLookups.NONE);
-                });
+                .map(loops -> OffsetLookupsField.toResponse(
+                        merge(loops.stream().flatMap(List::stream).toList())));
+    }
+
+    /// Behind a proxy, this node may know a member by another address than its coordinator does.
+    private static ParentReading merge(List<Seen> all) {
+        boolean isAddressKnown = all.stream().anyMatch(Seen::hasAddress);
+        var merged = all.stream()
+                .filter(seen -> seen.hasAddress() || !isAddressKnown)
+                .map(Seen::reading)
+                .reduce(ParentReading.NONE, ParentReading::merge);
+        // a client that has not fetched since its lookup may still ask for another offset
+        return isAddressKnown && merged.fetchIdleMs() <= merged.lookups().endAgeMs() ? merged : merged.withoutLookups();
     }
 
     private List<Seen> ofLoop(Shard shard, OffsetLookupsField question) {
         long nowNs = clock.monotonicNs();
         return recorder.table(shard).all(nowNs).stream()
-                .filter(client -> client.identity().clientId().equals(question.clientId())
-                        && client.identity().address().equals(question.address()))
-                .map(client -> new Seen(client.lookups().of(question.partition(), nowNs), client.fetchIdleMs(nowNs)))
+                .filter(client -> client.identity().clientId().equals(question.clientId()))
+                .map(client -> new Seen(
+                        new ParentReading(
+                                client.lookups().of(question.partition(), nowNs),
+                                client.lookups().behindAgeMs(question.partition(), nowNs),
+                                client.fetchIdleMs(nowNs)),
+                        client.identity().address().equals(question.address())))
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
+import io.millrace.broker.pause.FetchPauses;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shards;
@@ -43,6 +44,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
 
     private final Shards shards;
     private final ColdReads coldReads;
+    private final FetchPauses pauses;
     private final Clock clock;
     private final int maxBytes;
     private final FollowerFetchHandler followerHandler;
@@ -51,7 +53,14 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
     /// @param maxBytes maximum bytes of records in one response, even if the client requests more
     /// @param limits   the limits of the fetch session caches
     public FetchHandler(
-            Shards shards, ColdReads coldReads, Clock clock, int maxBytes, SessionLimits limits, Random random) {
+            Shards shards,
+            ColdReads coldReads,
+            Clock clock,
+            int maxBytes,
+            SessionLimits limits,
+            Random random,
+            FetchPauses pauses) {
+        this.pauses = pauses;
         this.shards = shards;
         this.coldReads = coldReads;
         this.clock = clock;
@@ -134,7 +143,8 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         int minResponseBytes = Math.clamp(request.minBytes(), 0, maxResponseBytes);
         var nearestReplica = new NearestReplica(context, request.rackId());
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
-        var options = new WaitingFetch.Options(maxResponseBytes, minResponseBytes, isReadCommitted);
+        var options = new WaitingFetch.Options(
+                maxResponseBytes, minResponseBytes, isReadCommitted, pauses, FetchPauses.groupOf(context, request));
         var rights = new ReadRights(context, positions);
         var fetch = new WaitingFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * positions.size());

@@ -2,6 +2,7 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
+import io.millrace.broker.pause.FetchPauses;
 import io.millrace.model.Promise;
 import io.millrace.replica.DormantReplica;
 import io.millrace.replica.LoadOutcome;
@@ -44,7 +45,8 @@ final class PartitionFetch {
     /// @param topicId of the topic that has the records
     /// @param owner   the shard of the partition
     /// @param view    finds the records of a view; null if the client reads the topic itself
-    record Source(Uuid topicId, Shard owner, @Nullable ViewRead view) {}
+    /// @param pause   null unless the partition is a child of a split
+    record Source(Uuid topicId, Shard owner, @Nullable ViewRead view, FetchPauses.@Nullable Check pause) {}
 
     private final Position position;
     private final FetchPartition requested;
@@ -58,6 +60,10 @@ final class PartitionFetch {
     /// The view may have more records in the part of the log that has not been looked at.
     private boolean isUnfinished;
 
+    /// Null once the client may have the first record.
+    private FetchPauses.@Nullable Check pause;
+
+    private boolean isPaused;
     private boolean isDue = true;
     private int expectedBytes;
 
@@ -100,6 +106,7 @@ final class PartitionFetch {
         this.topicId = source.topicId();
         this.owner = source.owner();
         this.view = source.view();
+        this.pause = source.pause();
         this.readContext = readContext;
         this.nearestReplica = nearestReplica;
         this.listener = () -> {
@@ -177,6 +184,11 @@ final class PartitionFetch {
         return isPostponed;
     }
 
+    /// Whether the read is postponed because the client's group waits at a split.
+    boolean isPaused() {
+        return isPaused;
+    }
+
     boolean isRefused() {
         return result instanceof ReadResult.Refused || result instanceof ReadResult.Diverged;
     }
@@ -242,6 +254,8 @@ final class PartitionFetch {
         wasFound = true;
         preferredReadReplica =
                 partition.isLeader() ? nearestReplica.find(partition, requested.fetchOffset()) : NearestReplica.NONE;
+        if (pause != null && !hasPreferredReplica() && isAtFirstRecord(partition))
+            return pause.isPaused(owner).flatMap(mustWait -> onPauseChecked(mustWait, options));
         int limit = hasPreferredReplica() ? 0 : Math.min(requested.partitionMaxBytes(), options.maxBytes());
         boolean atLeastOneBatch = options.atLeastOneBatch() && !hasPreferredReplica();
         if (view != null && (limit > 0 || atLeastOneBatch))
@@ -257,6 +271,27 @@ final class PartitionFetch {
                 yield Promise.completed(true);
             }
         };
+    }
+
+    private boolean isAtFirstRecord(Partition partition) {
+        long offset = requested.fetchOffset();
+        return !partition.isOffline() && offset == partition.logStartOffset() && offset < partition.highWatermark();
+    }
+
+    private Promise<Boolean> onPauseChecked(boolean mustWait, ReadOptions options) {
+        var partition = owner.partitionIfOpen(topicId, position.key().partition());
+        if (partition == null) return setError(Errors.NOT_LEADER_OR_FOLLOWER);
+        if (!mustWait) {
+            pause = null;
+            return read(partition, options, 0);
+        }
+        // a read of no bytes has the errors that send the client to another node
+        var empty = partition.read(readContext, requested.fetchOffset(), 0, false);
+        if (empty instanceof ReadResult.Load load) load.release();
+        isPaused = true;
+        if (!(empty instanceof ReadResult.Refused refused)) return postpone(partition, options);
+        setResult(partition, refused, options);
+        return Promise.completed(true);
     }
 
     /// Looks for records of a view. Reads on as long as there are few.
@@ -431,6 +466,7 @@ final class PartitionFetch {
         expectedBytes = 0;
         isSkipped = false;
         isPostponed = false;
+        isPaused = false;
         isUnfinished = false;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
+import io.millrace.broker.pause.FetchPauses;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -43,6 +44,9 @@ final class WaitingFetch {
 
     /// How long to wait before reading a partition again if the queue of the file threads was full.
     private static final long RETRY_DELAY_NS = 20 * NS_PER_MS;
+
+    /// The same for a paused partition, which may stay paused for hours.
+    private static final long PAUSE_NS = 250 * NS_PER_MS;
 
     /// How long to wait at least for a partition that is being opened. If the client waits longer for bytes, that
     /// time applies.
@@ -101,7 +105,13 @@ final class WaitingFetch {
     /// @param minBytes        wait while there are fewer bytes than this
     /// @param isReadCommitted isolation level READ_COMMITTED: read up to the last stable offset, and list aborted
     ///                        transactions
-    record Options(int maxBytes, int minBytes, boolean isReadCommitted) {}
+    /// @param group           see [FetchPauses#groupOf]
+    record Options(
+            int maxBytes,
+            int minBytes,
+            boolean isReadCommitted,
+            FetchPauses pauses,
+            @Nullable String group) {}
 
     /// @param nearestReplica finds the preferred read replica of the client
     WaitingFetch(
@@ -120,7 +130,7 @@ final class WaitingFetch {
         boolean mayReadFromFollower = context.version() >= FetchHandler.FIRST_VERSION_WITH_RACKS;
         Consumer<PartitionFetch> listener = this::onChange;
         for (var position : positions) {
-            var source = source(position);
+            var source = source(position, options);
             var requested = position.requested();
             var readContext = new ReadContext.Consumer(
                     requested.currentLeaderEpoch(),
@@ -132,16 +142,17 @@ final class WaitingFetch {
         this.maxViewBytes = Math.clamp(MAX_MEMORY_BYTES / Math.max(1, views), MIN_VIEW_BYTES, MAX_VIEW_BYTES);
     }
 
-    private PartitionFetch.Source source(Position position) {
+    private PartitionFetch.Source source(Position position, Options options) {
         var topicId = FetchResponseBuilder.topicId(context, position.key());
         var view = context.image().view(topicId);
         var sourceId = view.map(TopicView::source).orElse(topicId);
         var owner = shards.owner(sourceId, position.key().partition());
-        if (view.isEmpty()) return new PartitionFetch.Source(sourceId, owner, null);
+        var pause = options.pauses().onFetch(context, topicId, position.requested(), options.group());
+        if (view.isEmpty()) return new PartitionFetch.Source(sourceId, owner, null, pause);
         views++;
         var filtered =
                 new FilteredRead(view.get().filter(), position.requested().fetchOffset());
-        return new PartitionFetch.Source(sourceId, owner, new ViewRead(filtered));
+        return new PartitionFetch.Source(sourceId, owner, new ViewRead(filtered), pause);
     }
 
     /// Starts the fetch. Must be called once.
@@ -253,7 +264,8 @@ final class WaitingFetch {
         } else if (anyDue) {
             readDue();
         } else if (anyPostponed && retryTimer == null) {
-            retryTimer = context.shard().loop().schedule(RETRY_DELAY_NS, this::retryPostponed);
+            boolean isPaused = partitions.stream().allMatch(each -> each.isPaused() || !each.isPostponed());
+            retryTimer = context.shard().loop().schedule(isPaused ? PAUSE_NS : RETRY_DELAY_NS, this::retryPostponed);
         }
     }
 

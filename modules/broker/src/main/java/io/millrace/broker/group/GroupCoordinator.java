@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.broker.pause.FetchPauses;
 import io.millrace.coordinator.group.GroupStateMachine;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -13,6 +14,7 @@ import io.millrace.coordinator.group.state.GroupRecordTimes;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.group.state.GroupTask;
+import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.Uuid;
@@ -66,6 +69,8 @@ public final class GroupCoordinator
     private final PerShard<BrokerClients> clients;
     private final ConsumerRetention consumerRetention;
     private final GroupHistory history;
+    private final SplitWaitHistory waitHistory;
+    private final FetchPauses fetchPauses;
     private final LogStartReports logStarts;
 
     /// @param shareStates the state of share groups
@@ -74,7 +79,9 @@ public final class GroupCoordinator
         this.clients = BrokerClients.perShard(context, shards, "group lag");
         var fileTasks = FileTaskRunner.of(context);
         this.history = new GroupHistory(context.clock());
-        var kind = new Kind(history, config, fileTasks, shareStates, partitionEnds(), clients);
+        this.waitHistory = new SplitWaitHistory(context.clock(), context.metrics());
+        this.fetchPauses = new FetchPauses(shards, clients::of, context.clock());
+        var kind = new Kind(this::report, config, fileTasks, shareStates, partitionEnds(), clients);
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
         var lagBudget = new LagBudget(context.metrics().maxSeries());
@@ -96,6 +103,16 @@ public final class GroupCoordinator
     /// What has happened lately in the groups of this node.
     public GroupHistory history() {
         return history;
+    }
+
+    /// The waits of these groups at splits.
+    public SplitWaitHistory splitWaits() {
+        return waitHistory;
+    }
+
+    /// Asks the coordinators of all nodes before a client begins a child of a split.
+    public FetchPauses fetchPauses() {
+        return fetchPauses;
     }
 
     /// Asks the coordinators of all nodes whether Kafka Streams reads a topic.
@@ -177,6 +194,12 @@ public final class GroupCoordinator
         return coordinators.endTransaction(owner, partition, end, timeoutMs);
     }
 
+    private void report(GroupRecord record) {
+        GroupStateLogger.log(record);
+        history.onApplied(record);
+        if (record instanceof SplitRecord split) waitHistory.onApplied(split);
+    }
+
     private void scheduleLagMeasurement(Shard shard) {
         shard.loop().schedule(LAG_INTERVAL_NS, () -> {
             scheduleLagMeasurement(shard);
@@ -209,7 +232,7 @@ public final class GroupCoordinator
     }
 
     private record Kind(
-            GroupHistory history,
+            Consumer<GroupRecord> reporter,
             GroupCoordinatorConfig config,
             FileTaskRunner fileTasks,
             ShareStateStore shareStates,
@@ -287,8 +310,7 @@ public final class GroupCoordinator
 
         @Override
         public void onApplied(GroupRecord record) {
-            GroupStateLogger.log(record);
-            history.onApplied(record);
+            reporter.accept(record);
         }
 
         @Override

@@ -1,12 +1,15 @@
 package io.millrace.broker.group;
 
 import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
 import io.millrace.config.GroupSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.assign.GroupSpec;
 import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.GroupCommand.MetadataChanged;
 import io.millrace.coordinator.txn.TransactionMetadata.Times;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ImageDelta;
 import io.millrace.metadata.image.Node;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 record ImageClusterView(ClusterImage image) implements ClusterView {
 
     /// Returns the command that notifies groups of a new image, or empty if the image changes neither partitions
-    /// nor splits nor group settings.
+    /// nor splits nor settings that concern groups.
     static Optional<MetadataChanged> metadataChanged(ClusterImage image, ImageDelta delta) {
         var topics = new TreeSet<String>();
         delta.created().forEach(topic -> topics.add(topic.name()));
@@ -49,10 +52,17 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
         delta.createdViews().forEach(view -> topics.add(view.name()));
         delta.deletedViews().forEach(view -> topics.add(view.name()));
         if (delta.levelChanged()) image.views().forEach(view -> topics.add(view.name()));
-        boolean hasGroupSettings =
-                delta.configs().stream().anyMatch(resource -> resource.kind() == ConfigResource.Kind.GROUP);
-        if (topics.isEmpty() && !hasSplitChanged && !hasGroupSettings) return Optional.empty();
+        boolean hasSettings =
+                delta.levelChanged() || delta.configs().stream().anyMatch(resource -> concernsGroups(image, resource));
+        if (topics.isEmpty() && !hasSplitChanged && !hasSettings) return Optional.empty();
         return Optional.of(new MetadataChanged(new ImageClusterView(image), topics, grown));
+    }
+
+    private static boolean concernsGroups(ClusterImage image, ConfigResource resource) {
+        return resource.kind() == ConfigResource.Kind.GROUP
+                || image.topic(resource.name())
+                        .filter(topic -> !topic.splits().isEmpty())
+                        .isPresent();
     }
 
     /// Compares partition counts and replicas only: assignments do not depend on leaders or the ISR.
@@ -149,6 +159,20 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
     @Override
     public boolean waitsAtSplits(String group) {
         return GroupSettings.waitsAtSplits(group, settings(group).get(GroupSettings.SPLIT_WAIT.name()));
+    }
+
+    @Override
+    public boolean holdsLaterGroups(Uuid topic) {
+        return image.topic(image.sourceId(topic))
+                .map(source -> ConfigValues.of(image.config(ConfigResource.topic(source.name()))))
+                .orElse(ConfigValues.EMPTY)
+                .get(TopicSettings.SPLIT_WAIT_GROUPS)
+                .equals("all");
+    }
+
+    @Override
+    public boolean pausesFetches() {
+        return image.level().includes(ClusterLevel.PAUSED_FETCHES);
     }
 
     private static int intConfig(Map<String, String> configs, ConfigKey<Integer> key) {

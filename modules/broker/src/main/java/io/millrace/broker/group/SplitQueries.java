@@ -9,7 +9,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Split;
 import io.millrace.model.activity.ClientIdentity;
-import io.millrace.model.activity.OffsetLookups;
+import io.millrace.model.activity.ParentReading;
 import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
@@ -67,10 +67,10 @@ final class SplitQueries {
                 yield scan(parent, split, offset, 0)
                         .map(next -> new SplitCommand.ParentScanned(group, parent, new OffsetRange(offset, next)));
             }
-            case GroupTask.FindEnds(var group, var partitions) ->
-                find(ends, partitions).map(found -> new SplitCommand.EndsFound(group, found));
-            case GroupTask.FindLookups task ->
-                lookups(task).map(found -> new SplitCommand.LookupsFound(task.group(), task.parent(), found));
+            case GroupTask.ProbeReaders(var group, var parents, var partitions) ->
+                find(ends, partitions)
+                        .flatMap(found -> Promise.allOf(parents, parent -> probe(group, parent))
+                                .map(probed -> new SplitCommand.ReadersProbed(group, probed, found)));
         };
     }
 
@@ -138,20 +138,36 @@ final class SplitQueries {
                         : new PartitionData().setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()));
     }
 
-    private Promise<OffsetLookups> lookups(GroupTask.FindLookups task) {
-        // such a group asks for nothing, so any lookup is that of another client
+    private Promise<SplitCommand.ProbedParent> probe(String group, GroupTask.ReadParent parent) {
+        var split = parent.split();
+        var id = new PartitionId(parent.topicId(), split.parent());
+        var isAtLastRecord = parent.position() < 0
+                ? Promise.completed(false)
+                : scan(id, split, parent.position() + 1, 0).map(split::isPassedAt);
+        return isAtLastRecord.flatMap(isLast -> reading(group, id, parent.client())
+                .map(reading -> new SplitCommand.ProbedParent(parent.topicId(), split, reading, isLast)));
+    }
+
+    /// Asks the followers too, from which a client in their rack fetches.
+    private Promise<ParentReading> reading(String group, PartitionId parent, GroupCommand.Client client) {
         var image = shard.image();
-        if (image.readableTopic(task.parent().topicId())
-                .filter(topic -> FirstOffsets.appliesTo(task.group(), topic, image))
-                .isPresent()) return Promise.completed(OffsetLookups.NONE);
-        var question = new OffsetLookupsField(
-                task.parent(),
-                task.client().host().replace("/", ""),
-                ClientIdentity.shortened(task.client().id()));
-        return askLeader(task.parent(), 0, LIST_OFFSETS_VERSION, question.toRequest())
+        var topic = image.readableTopic(parent.topicId());
+        var state = topic.flatMap(found -> found.partition(parent.index())).filter(PartitionState::hasLeader);
+        if (state.isEmpty()) return Promise.completed(ParentReading.UNKNOWN);
+        var question =
+                new OffsetLookupsField(parent, client.host().replace("/", ""), ClientIdentity.shortened(client.id()));
+        // such a group looks nothing up, so any lookup is that of another client
+        boolean hasFirstOffsets = FirstOffsets.appliesTo(group, topic.orElseThrow(), image);
+        return Promise.allOf(state.get().inSync(), node -> ask(node, question))
+                .map(all -> all.stream().reduce(ParentReading.NONE, ParentReading::merge))
+                .map(reading -> hasFirstOffsets ? reading.withoutLookups() : reading);
+    }
+
+    private Promise<ParentReading> ask(int node, OffsetLookupsField question) {
+        return clients.send(node, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, question.toRequest(), TIMEOUT)
                 .map(outcome -> outcome instanceof Outcome.Response(var response)
                         ? OffsetLookupsField.answer(response)
-                        : OffsetLookups.NONE);
+                        : ParentReading.UNKNOWN);
     }
 
     private Promise<Outcome> askLeader(PartitionId partition, int channel, int version, ApiMessage request) {

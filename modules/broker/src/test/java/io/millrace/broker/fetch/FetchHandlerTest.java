@@ -51,7 +51,13 @@ class FetchHandlerTest {
         fixture.createOrders(6);
         var coldReads = new ColdReads(FileTaskRunner.of(fixture.shardContext));
         handler = new FetchHandler(
-                fixture.shards, coldReads, fixture.clock, 1 << 20, new SessionLimits(2, 5), new Random(1));
+                fixture.shards,
+                coldReads,
+                fixture.clock,
+                1 << 20,
+                new SessionLimits(2, 5),
+                new Random(1),
+                fixture.fetchPauses());
     }
 
     private FetchResponseData fetch(int session, int epoch, int first, int count) {

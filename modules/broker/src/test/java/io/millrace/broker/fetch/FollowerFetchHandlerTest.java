@@ -76,7 +76,13 @@ class FollowerFetchHandlerTest {
         follower = new TestConnection(fixture.loops.getFirst(), "CLUSTER");
         var coldReads = new ColdReads(new FileTaskRunner(fixture.logDirectory::runOnFileThread));
         handler = new FetchHandler(
-                fixture.shards, coldReads, fixture.clock, ANY, new SessionLimits(10, 100), new Random(1));
+                fixture.shards,
+                coldReads,
+                fixture.clock,
+                ANY,
+                new SessionLimits(10, 100),
+                new Random(1),
+                fixture.fetchPauses());
     }
 
     /// Creates partitions of `orders` with both nodes in sync.

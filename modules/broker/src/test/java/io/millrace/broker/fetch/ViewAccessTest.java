@@ -68,7 +68,8 @@ class ViewAccessTest {
                     fixture.clock,
                     50 << 20,
                     new SessionLimits(2, 5),
-                    new Random(seed));
+                    new Random(seed),
+                    fixture.fetchPauses());
             for (int round = 0; round < ROUNDS; round++) {
                 append(fixture);
                 if (random.nextBoolean()) fetch(fixture, handler);

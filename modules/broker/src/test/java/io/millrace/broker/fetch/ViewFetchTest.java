@@ -78,7 +78,13 @@ class ViewFetchTest {
         fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", EU, BrokerFixture.ORDERS, filter)));
         var coldReads = new ColdReads(FileTaskRunner.of(fixture.shardContext));
         handler = new FetchHandler(
-                fixture.shards, coldReads, fixture.clock, 50 << 20, new SessionLimits(2, 5), new Random(1));
+                fixture.shards,
+                coldReads,
+                fixture.clock,
+                50 << 20,
+                new SessionLimits(2, 5),
+                new Random(1),
+                fixture.fetchPauses());
     }
 
     private Promise<FetchResponseData> fetch(long offset, int minBytes, int maxWaitMs) {

@@ -161,7 +161,13 @@ class TransactionHandlersTest {
                         new FetchTopic().setTopicId(BrokerFixture.ORDERS).setPartitions(List.of(partition))));
         var coldReads = new ColdReads(FileTaskRunner.of(fixture.shardContext));
         var handler = new FetchHandler(
-                fixture.shards, coldReads, fixture.clock, 1 << 20, new SessionLimits(2, 5), new Random(1));
+                fixture.shards,
+                coldReads,
+                fixture.clock,
+                1 << 20,
+                new SessionLimits(2, 5),
+                new Random(1),
+                fixture.fetchPauses());
         var response = handler.handle(requestContext(ApiKeys.FETCH, 18), request);
         fixture.runAll();
         return response;

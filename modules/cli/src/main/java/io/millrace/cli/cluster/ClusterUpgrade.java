@@ -55,7 +55,8 @@ final class ClusterUpgrade extends AdminCommand {
             "sick nodes are demoted, and a node that is cut off from the quorum sends clients elsewhere",
             "restores and full outages are recorded, and leader epochs never go back for running clients",
             "deletions can be undone while applications run, and cluster files own what they declare",
-            "topics can get more partitions while every key stays in order, and can declare their partitioner");
+            "topics can get more partitions while every key stays in order, and can declare their partitioner",
+            "groups that start on a topic that has grown in key order get all its partitions at once");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

@@ -73,7 +73,7 @@ public final class GroupMember {
         this.options = options;
         this.coordinator = new CoordinatorRequests(key.group());
         this.membership = new Membership(key.group(), key.memberId(), topic, (int) SESSION.toMillis());
-        this.reader = new TopicReader(topic, true);
+        this.reader = new TopicReader(topic, true, key.group());
     }
 
     public MemberKey key() {

@@ -5,6 +5,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.topic.TopicKeys;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.Split;
+import io.millrace.model.activity.SplitWaitReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -15,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The new partitions of a topic that the members of a consumer group do not get, because the group has not passed
-/// the splits before them.
+/// The new partitions of a topic whose records a consumer group does not get, because the group has not passed
+/// the splits before them. They are unassigned, or their fetches are paused.
 ///
 /// @param splits those that it has not committed
 public record WithheldPartitions(String topic, List<Integer> partitions, Set<Split> splits) {
@@ -35,27 +36,31 @@ public record WithheldPartitions(String topic, List<Integer> partitions, Set<Spl
         var found = new ArrayList<WithheldPartitions>();
         for (var topic : TopicMetadata.withSplits(kafka, List.copyOf(assigned.keySet()))) {
             var layout = TopicKeys.of(topic);
-            var owned = assigned.getOrDefault(topic.name(), Set.of());
-            if (layout.splits().isEmpty() || owned.size() == layout.partitions()) continue;
+            if (layout.splits().isEmpty()) continue;
+            var read = new TreeSet<>(assigned.getOrDefault(topic.name(), Set.of()));
+            for (var wait : SplitWaits.of(kafka, group))
+                if (wait.state() == SplitWaitReport.State.WAITING
+                        && wait.topic().equals(topic.name())) wait.partitions().forEach(read::remove);
+            if (read.size() == layout.partitions()) continue;
             var positions = new TreeMap<Integer, Long>();
             new CoordinatorRequests(group)
                     .committed(kafka, Map.of(), false)
                     .getOrDefault(topic.name(), Map.of())
                     .forEach((partition, committed) -> positions.put(partition, committed.offset()));
-            of(topic.name(), layout, owned, positions).ifPresent(found::add);
+            of(topic.name(), layout, read, positions).ifPresent(found::add);
         }
         return found;
     }
 
     private static Optional<WithheldPartitions> of(
-            String topic, TopicKeys layout, Set<Integer> owned, Map<Integer, Long> positions) {
+            String topic, TopicKeys layout, Set<Integer> read, Map<Integer, Long> positions) {
         var partitions = new ArrayList<Integer>();
         var splits = new LinkedHashSet<Split>();
         for (int partition = 0; partition < layout.partitions(); partition++) {
             var ahead = layout.splits().before(partition).stream()
                     .filter(split -> !split.isPassedAt(positions.getOrDefault(split.parent(), 0L)))
                     .toList();
-            if (owned.contains(partition) || ahead.isEmpty()) continue;
+            if (read.contains(partition) || ahead.isEmpty()) continue;
             partitions.add(partition);
             splits.addAll(ahead);
         }

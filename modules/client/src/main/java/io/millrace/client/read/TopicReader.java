@@ -11,7 +11,9 @@ import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.access.Operation;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,9 @@ public final class TopicReader {
 
     private final boolean mayRestart;
 
+    /// Empty for none.
+    private final String group;
+
     /// The offset of the next message, by partition.
     private final Map<Integer, Long> positions = new TreeMap<>();
 
@@ -79,6 +84,12 @@ public final class TopicReader {
     /// @param mayRestart whether to begin at the first message when the wanted offset is after the end, as in a topic
     ///     that was deleted and created again. Otherwise that is an error.
     public TopicReader(String topic, boolean mayRestart) {
+        this(topic, mayRestart, "");
+    }
+
+    /// For a member of a group, whose fetches are paused while the group waits at a split.
+    public TopicReader(String topic, boolean mayRestart, String group) {
+        this.group = group;
         this.topic = topic;
         this.mayRestart = mayRestart;
     }
@@ -194,6 +205,7 @@ public final class TopicReader {
                 .setMaxBytes(maxBytes)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(wanted));
+        PrivateTag.READER_GROUP.add(group.getBytes(StandardCharsets.UTF_8), request);
         try {
             var response = kafka.send(leader, Call.of(request).withVersion(NodeFetches.VERSION), TIMEOUT);
             return response.responses().isEmpty()

@@ -56,6 +56,12 @@ public final class TopicChange {
             warnings.add(
                     "if the records of %s have keys, %d%% of the keys move to another partition; their new records can be read before their older records, unless the topic grows with --keep-order or has partitions.keep.order=true"
                             .formatted(wanted.name(), movedKeysPercent(growth.from(), growth.to())));
+        if (growth.to() > growth.from()
+                && growth.keepsOrder()
+                && !wanted.config().containsKey(TopicSettings.SPLIT_WAIT_GROUPS.name()))
+            warnings.add(
+                    "groups that begin %s later also wait for the earlier records of each key, for 45 s if they never commit; if the topic has split.wait.groups=existing, only today's groups wait, and later groups get no order"
+                            .formatted(wanted.name()));
         if (wanted.replicas() != null)
             steps.add(ChangeSettings.ofTopic(
                     wanted.name(),

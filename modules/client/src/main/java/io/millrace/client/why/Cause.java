@@ -40,6 +40,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         DELETED_UNREAD,
         PARTITIONER,
         LATE_BATCHES,
+        SPLIT_WAIT_ENDED,
         DEMOTED,
         OUT_OF_SYNC;
 

@@ -12,7 +12,6 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
 import io.millrace.client.group.StartPositions;
-import io.millrace.client.group.WithheldPartitions;
 import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.queue.QueuePartition;
 import io.millrace.client.queue.QueueQueries;
@@ -199,9 +198,9 @@ public final class Inquiry {
                     .toList();
             causes.addAll(ClientCauses.ofOutsiders(topics, clients(new ClientQuery("", topics, group))));
         }
-        for (var withheld : WithheldPartitions.find(kafka, group, description))
-            causes.add(members.waitAtSplits(withheld));
+        causes.addAll(SplitWaitCauses.current(kafka, group, description));
         if (causes.isEmpty()) causes.addAll(members.findSlowness());
+        causes.addAll(SplitWaitCauses.ended(kafka, group, description));
         unknownTopics.addAll(description.subscribedTopics());
         for (var member : description.members())
             unknownTopics.removeAll(member.partitions().keySet());

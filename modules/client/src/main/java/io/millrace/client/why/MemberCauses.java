@@ -4,9 +4,7 @@ import static io.millrace.client.why.Phrases.argument;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.group.GroupDescription;
-import io.millrace.client.group.WithheldPartitions;
 import io.millrace.model.DurationText;
-import io.millrace.model.Split;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.GroupEvent;
 import java.util.ArrayList;
@@ -224,30 +222,6 @@ record MemberCauses(
                 .distinct()
                 .forEach(topic -> causes.add(notAssigned(topic)));
         return causes;
-    }
-
-    /// Names one of the splits: an open split if there is any, since the group can do nothing about it.
-    Cause waitAtSplits(WithheldPartitions withheld) {
-        var topic = withheld.topic();
-        var split = withheld.splits().stream()
-                .filter(Split::isOpen)
-                .findFirst()
-                .orElse(withheld.splits().iterator().next());
-        var summary = "The group does not get %s of %s yet, so that keys stay in order: "
-                .formatted(Phrases.numbered("partition", withheld.partitions().stream()), topic);
-        var reason = split.isOpen()
-                ? "producers may still send moved keys to partition %d.".formatted(split.parent())
-                : "it has not committed partition %d up to offset %d, where the topic grew."
-                        .formatted(split.parent(), split.offset());
-        var advice = split.isOpen()
-                ? "That usually takes seconds; `millrace why %s` names the producers.".formatted(argument(topic))
-                : "Let it catch up and commit; a group that never commits waits for ever. If it began at the end and has"
-                        + " nothing to commit, start it again with a client.id of its own.";
-        return new Cause(
-                Cause.Kind.SPLIT_WAIT,
-                summary + reason,
-                advice + " This ends the wait, and gives up the order:",
-                "millrace config set split.wait=false --group " + argument(group));
     }
 
     private Cause notAssigned(String topic) {

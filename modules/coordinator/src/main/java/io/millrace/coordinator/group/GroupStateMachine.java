@@ -16,6 +16,7 @@ import io.millrace.coordinator.group.offset.OpenTransactions;
 import io.millrace.coordinator.group.share.ShareGroupRules;
 import io.millrace.coordinator.group.share.ShareHeartbeatRules;
 import io.millrace.coordinator.group.split.ClassicSplitRules;
+import io.millrace.coordinator.group.split.PausedFetchRules;
 import io.millrace.coordinator.group.split.SplitWaitRules;
 import io.millrace.coordinator.group.split.StartOffsetRules;
 import io.millrace.coordinator.group.state.ClassicGroup;
@@ -141,6 +142,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case GroupCommand.Rejoin all -> RejoinRules.decide(groups.get(all.group()), all, context(nowMs), this);
             case FetchOffsets fetch -> StartOffsetRules.fetch(groups.get(fetch.group()), fetch, context(nowMs));
             case SplitCommand split -> SplitWaitRules.decide(groups.get(split.group()), split, context(nowMs));
+            case GroupCommand.FindCandidates find -> PausedFetchRules.decide(groups.values(), find, context(nowMs));
             case FindPositions find -> GroupPositionRules.decide(groups, find);
             case DeleteOffsets deletion -> OffsetDeletionRules.decide(groups.get(deletion.group()), deletion);
             case Describe describe -> GroupDescriptions.decide(groups.get(describe.group()), describe);
@@ -234,10 +236,10 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
         groups.values().forEach(reader);
     }
 
-    /// Whether partitions are withheld from a group until it has passed a split.
+    /// Whether records are kept from a group until it has passed a split.
     public boolean waitsAtSplit(String id) {
         var group = groups.get(id);
-        return group != null && group.offsets().splitProgress().currentWait() != null;
+        return group != null && !group.offsets().splitProgress().heldUp().isEmpty();
     }
 
     /// A copy of the ids of all groups.

@@ -19,8 +19,10 @@ import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
+import io.millrace.model.activity.ChildFetches;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.OffsetLookups;
+import io.millrace.model.activity.ParentReading;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +71,7 @@ class SplitGateTest {
     /// What the leaders answer.
     private long visibleEnd = SPLIT;
 
-    private OffsetLookups lookups = OffsetLookups.NONE;
+    private ParentReading reading = ParentReading.NONE;
 
     SplitGateTest() {
         shard.submit(new GroupCommand.Loaded(cluster));
@@ -131,7 +133,8 @@ class SplitGateTest {
         change(Split::reopened);
         failOver();
         classics.forEach(ClassicConsumer::rejoin);
-        assertSettlesWith(ALL);
+        run(20_000);
+        assertEquals(ALL, owned());
     }
 
     @Test
@@ -167,6 +170,7 @@ class SplitGateTest {
     @ValueSource(ints = {3_000, 5_500})
     void aClassicGroupThatHasCaughtUpRebalancesOnceAndHearsOfItAtOnce(int sealedAfterMs) {
         start(Protocol.EAGER);
+        commit(0, 0);
         var leader = classics.getFirst();
         int generation = leader.generation();
         grow(2, 4);
@@ -187,8 +191,10 @@ class SplitGateTest {
 
     @Test
     void aMemberThatWaitsSendsHeartbeatsMoreOften() {
-        growEarlier();
         start(Protocol.CONSUMER);
+        commit(0, 0);
+        growEarlier();
+        run(2_000);
         var intervalsMs = consumers.stream()
                 .map(member -> shard.call(GroupResponse.HeartbeatAccepted.class, member::request)
                         .heartbeatIntervalMs());
@@ -198,7 +204,7 @@ class SplitGateTest {
     @ParameterizedTest
     @CsvSource({"custom, 1", "stream, 2"})
     void anAssignmentKeepsItsVersionAndUserDataAndThatOfStreamsItsPartitions(String assignor, int kept) {
-        growEarlier();
+        commit(0, 0);
         var subscription =
                 ConsumerProtocol.serializeSubscription(new ConsumerPartitionAssignor.Subscription(List.of(TOPIC)));
         var options = new GroupCommand.JoinOptions(
@@ -209,6 +215,7 @@ class SplitGateTest {
         long join = shard.send(shard.join(GroupStateMachineHost.memberRef("", "static"), options));
         shard.advance(0);
         var joined = shard.response(GroupResponse.Joined.class, join);
+        growEarlier();
         var partitions = List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 2));
         var sync = GroupStateMachineHost.sync(
                 GroupStateMachineHost.memberRef(joined.memberId()),
@@ -228,13 +235,37 @@ class SplitGateTest {
     void aGroupWithoutACommitStartsTheChildrenAtTheirFirstRecords() {
         start(Protocol.EAGER);
         growEarlier();
+        assertSettlesWith(PARENTS);
+        assertEquals(List.of(-1L, -1L, 0L, 0L), fetch(ALL));
+        commit(0, 1);
+        run(200);
         stop();
         failOver();
-        assertEquals(List.of(-1L, -1L, 0L, 0L), fetch(ALL));
+        assertEquals(List.of(1L, -1L, 0L, 0L), fetch(ALL));
     }
 
     @Test
-    void soDoesAStoppedGroupWhoseCoordinatorHasMissedTheGrowth() {
+    void aGroupThatNeverCommitsDoesNotReadTheChildrenAgainAfterARebalance() {
+        visibleEnd = 0;
+        start(Protocol.EAGER);
+        growEarlier();
+        assertSettlesWith(ALL);
+        assertEquals(List.of(-1L, -1L, 0L, 0L), fetch(ALL));
+        start(Protocol.EAGER);
+        assertEquals(List.of(-1L, -1L, -1L, -1L), fetch(ALL));
+    }
+
+    @Test
+    void aFailoverGivesALaterGroupNoOffsets() {
+        growEarlier();
+        shard.advance(1_000);
+        commit(0, END);
+        failOver();
+        assertEquals(List.of(END, -1L, -1L, -1L), fetch(ALL));
+    }
+
+    @Test
+    void aStoppedGroupWhoseCoordinatorHasMissedTheGrowthStartsTheChildrenAtTheirFirstRecords() {
         commit(0, SPLIT);
         cluster = cluster.with(TOPIC, openSplits(2, 4));
         failOver();
@@ -243,21 +274,59 @@ class SplitGateTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNewGroupThatBeginsAtTheEndGetsTheChildrenFromTheirEndsAtThatTime(Protocol protocol) {
+    void aNewGroupThatBeginsAtTheEndGetsAllPartitionsAtOnceAndNoOffsets(Protocol protocol) {
         beginWith(protocol, new OffsetLookups(END, 900, 60_000));
+        assertEquals(ALL, owned());
         assertSettlesWith(ALL);
-        assertEquals(List.of(END, END, END, END), fetch(ALL));
-        stop();
-        assertEquals(List.of(-1L, -1L, -1L, -1L), fetch(ALL));
+        commit(0, END + 1);
+        run(1_000);
+        assertEquals(List.of(END + 1, -1L, -1L, -1L), fetch(ALL));
     }
 
     @Test
-    void itsFirstCommitMakesTheseStartsDurable() {
-        beginWith(Protocol.CONSUMER, new OffsetLookups(END, 900, ClientReport.NEVER));
-        commit(0, END + 1);
-        assertSettlesWith(ALL);
-        failOver();
-        assertEquals(List.of(END + 1, END, END, END), fetch(ALL));
+    void aGroupThatLooksUpTheEndButReadsTheParentWaits() {
+        beginWith(Protocol.EAGER, new OffsetLookups(END, 900, ClientReport.NEVER));
+        reading = new ParentReading(reading.lookups(), 800, 0);
+        run(600_000);
+        assertEquals(PARENTS, readable());
+    }
+
+    /// @param committed -1 for a group that never commits
+    @ParameterizedTest
+    @CsvSource({"EAGER, -1, 45", "CONSUMER, -1, 45", "EAGER, 9, 45", "COOPERATIVE, 4, 300"})
+    void aWaitThatNoCommitEndsTimesOutWithoutARebalanceOrAnOffset(Protocol protocol, long committed, int seconds) {
+        beginWith(protocol, OffsetLookups.NONE);
+        if (committed >= 0) for (int parent : PARENTS) commit(parent, committed);
+        var joins = classics.stream().map(ClassicConsumer::joins).toList();
+        run(seconds * 1_000L - 2_000);
+        assertEquals(PARENTS, readable());
+        run(8_000);
+        assertEquals(ALL, readable());
+        assertEquals(joins, classics.stream().map(ClassicConsumer::joins).toList());
+        assertEquals(List.of(committed, committed, -1L, -1L), fetch(ALL));
+    }
+
+    @Test
+    void aMemberThatIsBusyWithItsFirstRecordsKeepsItsOrder() {
+        beginWith(Protocol.CONSUMER, OffsetLookups.NONE);
+        reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 30_000);
+        run(600_000);
+        assertEquals(PARENTS, readable());
+    }
+
+    @Test
+    void theBacklogOfAnotherPartitionPutsOffTheTimeoutButNewRecordsDoNot() {
+        beginWith(Protocol.CONSUMER, OffsetLookups.NONE);
+        for (long offset = SPLIT; offset < END; offset += 5) {
+            commit(0, offset);
+            run(200_000);
+        }
+        assertEquals(Set.of(0, 1, 2), readable());
+        for (long offset = END; offset < END + 6; offset++) {
+            commit(0, offset);
+            run(10_000);
+        }
+        assertEquals(ALL, readable());
     }
 
     @ParameterizedTest
@@ -268,13 +337,13 @@ class SplitGateTest {
 
         for (int parent : PARENTS) commit(parent, END);
         assertSettlesWith(ALL);
-        assertEquals(List.of(END, END, 0L, 0L), fetch(ALL), "nothing is skipped");
+        assertEquals(List.of(END, END, -1L, -1L), fetch(ALL), "the client decides");
     }
 
     @Test
     void aMemberThatHasBeenAtTheEndOfAnIdleParentNeedsNoCommit() {
         start(Protocol.CONSUMER);
-        lookups = new OffsetLookups(SPLIT, 600_000, ClientReport.NEVER);
+        reading = new ParentReading(new OffsetLookups(SPLIT, 600_000, ClientReport.NEVER), ClientReport.NEVER, 0);
         growEarlier();
         assertSettlesWith(ALL);
         assertEquals(List.of(-1L, -1L, 0L, 0L), fetch(ALL));
@@ -294,8 +363,8 @@ class SplitGateTest {
     private void beginWith(Protocol protocol, OffsetLookups seen) {
         growEarlier();
         start(protocol);
-        fetch(PARENTS);
-        lookups = seen;
+        fetch(ALL);
+        reading = new ParentReading(seen, ClientReport.NEVER, 0);
     }
 
     private void start(Protocol protocol) {
@@ -322,11 +391,23 @@ class SplitGateTest {
     }
 
     private void assertSettlesWith(Set<Integer> expected) {
+        readable(); // the members fetch
         run(12_000);
         var joins = classics.stream().map(ClassicConsumer::joins).toList();
         run(8_000);
-        assertEquals(expected, owned());
+        assertEquals(expected, readable());
         assertEquals(joins, classics.stream().map(ClassicConsumer::joins).toList());
+    }
+
+    /// The partitions that are assigned, and whose fetches are not paused.
+    private Set<Integer> readable() {
+        var readable = owned();
+        var offsets = readable.stream().collect(Collectors.toMap(partition -> partition, _ -> SPLIT));
+        var fetches = new ChildFetches(cluster.id(TOPIC), "app", offsets);
+        shard.call(GroupResponse.CandidatesFound.class, token -> new GroupCommand.FindCandidates(token, fetches))
+                .candidates()
+                .forEach(candidate -> readable.removeAll(candidate.awaited()));
+        return readable;
     }
 
     private Set<Integer> owned() {
@@ -352,10 +433,14 @@ class SplitGateTest {
                         GROUP,
                         new PartitionId(id, split.parent()),
                         new OffsetRange(offset, offset < visibleEnd ? offset : SPLIT));
-            case GroupTask.FindEnds find ->
-                new SplitCommand.EndsFound(
-                        GROUP, find.partitions().stream().collect(Collectors.toMap(id -> id, _ -> END)));
-            case GroupTask.FindLookups find -> new SplitCommand.LookupsFound(GROUP, find.parent(), lookups);
+            case GroupTask.ProbeReaders probe ->
+                new SplitCommand.ReadersProbed(
+                        GROUP,
+                        probe.parents().stream()
+                                .map(parent -> new SplitCommand.ProbedParent(
+                                        parent.topicId(), parent.split(), reading, parent.position() == visibleEnd - 1))
+                                .toList(),
+                        probe.partitions().stream().collect(Collectors.toMap(id -> id, _ -> END)));
         };
     }
 

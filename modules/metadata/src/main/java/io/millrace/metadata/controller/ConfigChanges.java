@@ -44,27 +44,18 @@ final class ConfigChanges {
     private static final int MAX_VALUE_LENGTH = Short.MAX_VALUE;
 
     /// The settings that older releases do not obey, with the first level that those releases do not support.
-    static final Map<String, ClusterLevel> LEVELS = InsertionOrdered.copyOf(new TreeMap<>(Map.of(
-            ServerSettings.CORDONED_LOG_DIRS.name(),
-            ClusterLevel.REASSIGNMENT,
-            ServerSettings.REPLICAS_MOVE_TO.name(),
-            ClusterLevel.REASSIGNMENT,
-            TopicSettings.REPLICATION_FACTOR.name(),
-            ClusterLevel.REASSIGNMENT,
-            TopicSettings.DELIVERY_DELAY.name(),
-            ClusterLevel.DELAYED_RECORDS,
-            TopicSettings.PARTITIONER.name(),
-            ClusterLevel.SPLITS,
-            TopicSettings.ENFORCE_PARTITIONER.name(),
-            ClusterLevel.SPLITS,
-            TopicSettings.KEEP_ORDER.name(),
-            ClusterLevel.SPLITS,
-            TopicSettings.SPLIT_QUIET.name(),
-            ClusterLevel.SPLITS,
-            TopicSettings.SPLIT_TIMEOUT.name(),
-            ClusterLevel.SPLITS,
-            GroupSettings.SPLIT_WAIT.name(),
-            ClusterLevel.SPLITS)));
+    static final Map<String, ClusterLevel> LEVELS = InsertionOrdered.copyOf(new TreeMap<>(Map.ofEntries(
+            Map.entry(ServerSettings.CORDONED_LOG_DIRS.name(), ClusterLevel.REASSIGNMENT),
+            Map.entry(ServerSettings.REPLICAS_MOVE_TO.name(), ClusterLevel.REASSIGNMENT),
+            Map.entry(TopicSettings.REPLICATION_FACTOR.name(), ClusterLevel.REASSIGNMENT),
+            Map.entry(TopicSettings.DELIVERY_DELAY.name(), ClusterLevel.DELAYED_RECORDS),
+            Map.entry(TopicSettings.PARTITIONER.name(), ClusterLevel.SPLITS),
+            Map.entry(TopicSettings.ENFORCE_PARTITIONER.name(), ClusterLevel.SPLITS),
+            Map.entry(TopicSettings.KEEP_ORDER.name(), ClusterLevel.SPLITS),
+            Map.entry(TopicSettings.SPLIT_QUIET.name(), ClusterLevel.SPLITS),
+            Map.entry(TopicSettings.SPLIT_TIMEOUT.name(), ClusterLevel.SPLITS),
+            Map.entry(GroupSettings.SPLIT_WAIT.name(), ClusterLevel.SPLITS),
+            Map.entry(TopicSettings.SPLIT_WAIT_GROUPS.name(), ClusterLevel.PAUSED_FETCHES))));
 
     private final ConfigSchema schema;
 

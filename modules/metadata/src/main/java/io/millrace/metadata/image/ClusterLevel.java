@@ -97,7 +97,11 @@ public enum ClusterLevel {
     UNDO(23),
 
     /// Topics grow in key order, and may declare their partitioner. Older releases cannot read a split.
-    SPLITS(24);
+    SPLITS(24),
+
+    /// Groups that start on a topic with splits get all partitions. Older releases do not pause their fetches, and
+    /// do not know `split.wait.groups`.
+    PAUSED_FETCHES(25);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -128,7 +132,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = SPLITS;
+    public static final ClusterLevel NEWEST = PAUSED_FETCHES;
 
     private static final List<ClusterLevel> ALL = List.of(values());
 

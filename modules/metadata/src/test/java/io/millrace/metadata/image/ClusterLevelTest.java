@@ -45,6 +45,7 @@ class ClusterLevelTest {
         assertEquals(22, ClusterLevel.RECORDED_HISTORY.number());
         assertEquals(23, ClusterLevel.UNDO.number());
         assertEquals(24, ClusterLevel.SPLITS.number());
+        assertEquals(25, ClusterLevel.PAUSED_FETCHES.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

@@ -2,8 +2,11 @@ package io.millrace.request.coordinator;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -135,5 +138,12 @@ public final class KafkaFieldReader {
             throw new IllegalArgumentException("a field of " + bytes + " bytes with " + in.remaining() + " bytes left");
         }
         return in;
+    }
+
+    /// A compact array.
+    public <T> List<T> array(Supplier<T> read) {
+        var elements = new ArrayList<T>();
+        for (int left = arrayLength(true); left > 0; left--) elements.add(read.get());
+        return elements;
     }
 }

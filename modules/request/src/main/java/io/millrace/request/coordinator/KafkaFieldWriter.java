@@ -3,6 +3,8 @@ package io.millrace.request.coordinator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -118,5 +120,12 @@ public final class KafkaFieldWriter {
             out = ByteBuffer.wrap(Arrays.copyOf(out.array(), capacity)).position(position);
         }
         return out;
+    }
+
+    /// A compact array.
+    public <T> KafkaFieldWriter array(Collection<T> elements, Consumer<T> write) {
+        arrayLength(elements.size());
+        elements.forEach(write);
+        return this;
     }
 }

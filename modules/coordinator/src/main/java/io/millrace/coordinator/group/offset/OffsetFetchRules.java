@@ -16,6 +16,7 @@ import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.model.PartitionId;
 import io.millrace.model.statemachine.Decision;
 import java.util.ArrayList;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,9 @@ public final class OffsetFetchRules {
 
     private OffsetFetchRules() {}
 
+    /// @param offered the partitions that begin at 0 unless an offset is committed
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
-            @Nullable Group group, FetchOffsets fetch, long nowMs) {
+            @Nullable Group group, FetchOffsets fetch, Set<PartitionId> offered) {
         var reader = fetch.reader();
         var code = Errors.NONE;
         if (reader != null && group instanceof ConsumerGroup consumers) code = check(consumers, reader);
@@ -34,7 +36,7 @@ public final class OffsetFetchRules {
         var fetched = new ArrayList<FetchedOffset>();
         if (fetch.topics() != null) {
             for (var topic : fetch.topics()) {
-                for (int partition : topic.partitions()) fetched.add(fetchedOffset(group, topic, partition, nowMs));
+                for (int partition : topic.partitions()) fetched.add(fetchedOffset(group, topic, partition, offered));
             }
         } else if (group != null) {
             group.offsets()
@@ -60,19 +62,17 @@ public final class OffsetFetchRules {
 
     /// A topic that was deleted and created again does not get the offsets of the old one.
     private static FetchedOffset fetchedOffset(
-            @Nullable Group group, TopicPartitions topic, int partition, long nowMs) {
+            @Nullable Group group, TopicPartitions topic, int partition, Set<PartitionId> offered) {
         var offset = group == null ? null : group.offsets().committed(topic.topic(), partition);
         boolean isSameTopic = offset != null && offset.mayBelongTo(topic.topicId());
         boolean isPending = group != null && group.offsets().isPending(topic.topic(), partition);
         return new FetchedOffset(
-                topic.topic(), partition, isSameTopic ? offset : offered(group, topic, partition, nowMs), isPending);
+                topic.topic(), partition, isSameTopic ? offset : offer(topic, partition, offered), isPending);
     }
 
-    /// Where a group that has just begun a topic with splits at its end goes on; else null.
-    private static @Nullable CommittedOffset offered(
-            @Nullable Group group, TopicPartitions topic, int partition, long nowMs) {
-        if (group == null || partition < 0) return null;
-        long offset = group.offsets().splitProgress().offered(new PartitionId(topic.topicId(), partition), nowMs);
-        return offset < 0 ? null : new CommittedOffset(offset, -1, "", nowMs, -1, topic.topicId());
+    private static @Nullable CommittedOffset offer(TopicPartitions topic, int partition, Set<PartitionId> offered) {
+        return partition >= 0 && offered.contains(new PartitionId(topic.topicId(), partition))
+                ? new CommittedOffset(0, -1, "", 0, -1, topic.topicId())
+                : null;
     }
 }

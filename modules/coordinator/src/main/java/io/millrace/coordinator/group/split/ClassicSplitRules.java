@@ -87,8 +87,8 @@ public final class ClassicSplitRules {
         }
         update.add(SyncGroupRules.decide(group, assignment.toSync(), context.nowMs(), context.config()));
         var wait = update.progress().currentWait();
-        if (!withheld.isEmpty()) update.setWait(new Wait(wait == null ? context.nowMs() : wait.sinceMs(), withheld));
-        else if (wait != null) update.setWait(null);
+        if (wait != null || !withheld.isEmpty())
+            update.setWait(new Wait(wait == null ? context.nowMs() : wait.sinceMs(), withheld));
         return update.decision();
     }
 
@@ -134,9 +134,7 @@ public final class ClassicSplitRules {
 
     private static List<PartitionId> withhold(
             SplitUpdate update, LeaderAssignment assignment, ClusterView.Topic topic) {
-        var withheld = update.unassignedChildren(topic).stream()
-                .filter(child -> update.gate().withholds(topic, child.index()))
-                .toList();
+        var withheld = update.withheld(topic);
         assignment.remove(
                 topic.name(), withheld.stream().map(PartitionId::index).collect(Collectors.toSet()));
         return withheld;

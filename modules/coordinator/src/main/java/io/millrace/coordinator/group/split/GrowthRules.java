@@ -25,7 +25,7 @@ import java.util.function.Function;
 /// Begins the wait of a group when one of its topics grows in key order, or when its coordinator is loaded.
 ///
 /// A group that was reading the topic gets the committed offset 0 in each child. So it begins there at the first
-/// record, whenever that is, and whatever its `auto.offset.reset`.
+/// record, whenever that is, and whatever its `auto.offset.reset`. [StartOffsetRules] has the exception.
 public final class GrowthRules {
 
     /// Beyond that, groups without members get their offsets in further steps, as after a failover.
@@ -92,26 +92,29 @@ public final class GrowthRules {
         return decisions;
     }
 
-    /// Whether nothing shows that the group has read the topic since a growth. Without any offset, a group is
-    /// taken to be newer than a growth that is final.
+    /// Whether an assignment or an offset shows that the group has read the topic before a growth, and nothing shows
+    /// that it has since. Without any offset, a group is taken to be newer than a growth that is final.
     private static boolean isBefore(SplitUpdate update, ClusterView.Topic topic, Split growth) {
         var offsets = update.group().offsets().ofTopic(topic.name());
+        var owned = update.owners(topic).keySet();
         if (offsets.isEmpty() && growth.isFinal()) return false;
+        boolean isOlder = !owned.isEmpty();
         for (var offset : offsets.entrySet()) {
             var split = topic.splits().find(offset.getKey(), growth.from()).orElse(null);
             if (split == null || !offset.getValue().mayBelongTo(topic.id())) return false;
             if (split.isFinal() && offset.getValue().offset() > split.offset()) return false;
+            isOlder |= offset.getValue().commitTimeMs() <= growth.timeMs()
+                    || offset.getValue().leaderEpoch() == CommittedOffset.COPIED
+                    || !split.isPassedAt(offset.getValue().offset());
         }
-        return update.owners(topic).keySet().stream().allMatch(partition -> partition < growth.from());
+        return isOlder && owned.stream().allMatch(partition -> partition < growth.from());
     }
 
     private static void startAtFirstRecords(SplitUpdate update, ClusterView.Topic topic, Split growth) {
         // a link never replaces an offset that was committed here
         boolean isCopied = update.group().offsets().ofTopic(topic.name()).values().stream()
                 .anyMatch(offset -> offset.leaderEpoch() == CommittedOffset.COPIED);
-        // with an offset, a group that never commits would read the children again after each restart
-        boolean mayNeverCommit =
-                !update.gate().applies() && !update.group().offsets().topics().contains(topic.name());
+        boolean mayNeverCommit = update.group().offsets().isEmpty();
         for (int child = growth.from(); child < growth.to(); child++) {
             if (mayNeverCommit) StartOffsetRules.offerFirstRecord(update, new PartitionId(topic.id(), child));
             else update.commitIfAbsent(topic, child, 0, isCopied ? CommittedOffset.COPIED : -1);
@@ -121,11 +124,16 @@ public final class GrowthRules {
     /// Also if the group does not wait at splits: a classic group may have to rebalance for the children.
     private static void beginWait(SplitUpdate update, boolean hasGrown) {
         var unassigned = new HashSet<PartitionId>();
+        boolean awaitsAny = false;
         for (var topic : update.withSplits(update.subscriptions())) {
             unassigned.addAll(update.unassignedChildren(topic));
-            StartOffsetRules.onReadEarlier(update, topic);
+            awaitsAny |= !update.awaited(topic).isEmpty();
         }
-        long rebalanceAtMs = hasGrown && update.gate().applies() ? update.nowMs() + ClassicSplitRules.COMMIT_MS : -1;
+        // nothing is withheld from a group without offsets, so it has no reason to put its rebalance off
+        boolean mayWithhold =
+                update.gate().applies() && !update.group().offsets().isEmpty();
+        long rebalanceAtMs = hasGrown && mayWithhold ? update.nowMs() + ClassicSplitRules.COMMIT_MS : -1;
         if (!unassigned.isEmpty()) update.setWait(new SplitProgress.Wait(update.nowMs(), unassigned, rebalanceAtMs));
+        else if (awaitsAny) update.beginWait();
     }
 }

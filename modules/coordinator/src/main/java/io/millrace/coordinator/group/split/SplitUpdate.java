@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// The records and effects of one decision about a group in topics with splits, and the queries that the rules
 /// share. The queries do not see the records.
 final class SplitUpdate {
+
+    /// @param assignmentId differs when a partition is assigned anew
+    /// @param maxPollMs    its rebalance timeout, which clients take from `max.poll.interval.ms`
+    record Member(String assignmentId, GroupCommand.Client client, int maxPollMs, Set<Integer> partitions) {}
 
     private final Group group;
     private final Context context;
@@ -88,21 +93,40 @@ final class SplitUpdate {
         return topics;
     }
 
-    /// The clients that have partitions of a topic, by partition.
-    Map<Integer, GroupCommand.Client> owners(ClusterView.Topic topic) {
-        var owners = new TreeMap<Integer, GroupCommand.Client>();
+    /// The members, with their partitions of a topic.
+    List<Member> members(ClusterView.Topic topic) {
+        var members = new ArrayList<Member>();
         if (group instanceof ConsumerGroup consumers)
             for (var member : consumers.members().values())
-                for (int partition : member.heldPartitions().partitions(topic.id()))
-                    owners.put(partition, member.metadata().client());
+                members.add(new Member(
+                        member.id(),
+                        member.metadata().client(),
+                        member.metadata().rebalanceTimeoutMs(),
+                        member.heldPartitions().partitions(topic.id())));
         if (group instanceof ClassicGroup classic)
             for (var member : classic.members()) {
                 var assigned = ConsumerProtocolCodec.parsePartitions(member.assignment());
-                if (assigned != null)
-                    for (int partition : assigned.getOrDefault(topic.name(), Set.of()))
-                        owners.put(partition, member.client());
+                members.add(new Member(
+                        Integer.toString(classic.metadata().generation()),
+                        member.client(),
+                        member.options().rebalanceTimeoutMs(),
+                        assigned == null ? Set.of() : assigned.getOrDefault(topic.name(), Set.of())));
             }
+        return members;
+    }
+
+    /// The members that have partitions of a topic, by partition.
+    Map<Integer, Member> owners(ClusterView.Topic topic) {
+        var owners = new TreeMap<Integer, Member>();
+        for (var member : members(topic)) for (int partition : member.partitions()) owners.put(partition, member);
         return owners;
+    }
+
+    /// The children whose records the group must not get yet.
+    List<Integer> awaited(ClusterView.Topic topic) {
+        return topic.partitions().stream()
+                .filter(partition -> gate.awaits(topic, partition))
+                .toList();
     }
 
     /// The children that no member has. Only these can be withheld.
@@ -115,14 +139,34 @@ final class SplitUpdate {
         return children;
     }
 
+    List<PartitionId> withheld(ClusterView.Topic topic) {
+        return unassignedChildren(topic).stream()
+                .filter(child -> gate.withholds(topic, child.index()))
+                .toList();
+    }
+
     /// @param wait null to end it
     void setWait(SplitProgress.@Nullable Wait wait) {
         add(new SplitRecord.WaitChanged(group.id(), wait));
         if (wait != null) checkAfter(0);
     }
 
-    void setStart(PartitionId partition, SplitProgress.Start start) {
-        add(new SplitRecord.StartChanged(group.id(), partition, start));
+    /// Unless the group waits already.
+    void beginWait() {
+        if (progress().currentWait() == null) setWait(new SplitProgress.Wait(nowMs(), Set.of()));
+    }
+
+    SortedSet<Integer> heldUp(String topic) {
+        return new TreeSet<>(progress().heldUp().getOrDefault(topic, List.of()));
+    }
+
+    void setHeldUp(String topic, SortedSet<Integer> partitions) {
+        if (!partitions.equals(heldUp(topic))) add(new SplitRecord.HeldUp(group.id(), topic, List.copyOf(partitions)));
+    }
+
+    /// See [SplitProgress#assumed].
+    void assume(ClusterView.Topic topic, int parent, long position) {
+        add(new SplitRecord.PositionAssumed(group.id(), new PartitionId(topic.id(), parent), position));
     }
 
     /// Commits an offset for the group, unless it has one. A record would also supersede an open transaction.

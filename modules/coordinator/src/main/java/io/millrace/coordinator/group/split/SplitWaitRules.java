@@ -15,12 +15,16 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
 import io.millrace.model.statemachine.Decision;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks a group from which partitions are withheld, again and again until it has them all.
+/// Checks a group that awaits partitions, again and again until it has them all.
 ///
 /// Clients commit the offset after their last record. Markers, aborted records or records that a view hides may
 /// follow it up to the split, so the parent is scanned for the group's next record.
@@ -35,52 +39,83 @@ public final class SplitWaitRules {
     /// @param group null if it does not exist
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, SplitCommand command, Context context) {
-        if (group == null || group.isEmpty()) return Decision.empty();
+        if (group == null) return Decision.empty();
         var update = new SplitUpdate(group, context);
         switch (command) {
             case SplitCommand.CheckSplits _ -> check(update);
             case SplitCommand.ParentScanned(var _, var parent, var empty) -> onScanned(update, parent, empty);
-            case SplitCommand.EndsFound(var id, var ends) -> update.add(new SplitRecord.EndsNoted(id, ends));
-            case SplitCommand.LookupsFound found -> StartOffsetRules.onLookupsFound(update, found);
+            case SplitCommand.ReadersProbed probed -> UncommittedReadRules.onProbed(update, probed);
         }
         return update.decision();
+    }
+
+    /// Members are about to begin these partitions.
+    static void onBegun(SplitUpdate update, ClusterView.Topic topic, Set<Integer> partitions) {
+        var gate = update.gate();
+        for (int partition : partitions) {
+            var id = new PartitionId(topic.id(), partition);
+            boolean isNew =
+                    gate.committed(topic, partition) < 0 && update.progress().begunMs(id) == 0;
+            if (isNew && !topic.splits().of(partition).isEmpty())
+                update.add(new SplitRecord.ParentBegun(update.group().id(), id, update.nowMs()));
+            // the exemption must outlast the group's first commit
+            if (gate.isExempt(topic, partition))
+                for (var split : topic.splits().before(partition))
+                    if (!split.isOpen()) update.assume(topic, split.parent(), split.offset());
+        }
+        if (partitions.stream().anyMatch(partition -> gate.awaits(topic, partition))) update.beginWait();
     }
 
     private static void check(SplitUpdate update) {
         StartOffsetRules.commitOffered(update);
         var wait = update.progress().currentWait();
-        if (wait == null) return;
-        var withheld = new HashSet<PartitionId>();
-        for (var topic : update.withSplits(update.subscriptions())) {
-            var splits = new LinkedHashSet<Split>();
-            for (var child : update.unassignedChildren(topic)) {
-                if (!update.gate().withholds(topic, child.index())) continue;
-                withheld.add(child);
-                splits.addAll(topic.splits().before(child.index()));
-            }
-            askLeaders(update, topic, splits);
+        if (wait == null) {
+            update.add(new SplitRecord.Abandoned(update.group().id()));
+            return;
         }
-        if (update.group() instanceof ClassicGroup classic)
+        var withheld = new HashSet<PartitionId>();
+        var ahead = new LinkedHashMap<ClusterView.Topic, Collection<Split>>();
+        var gone = new TreeSet<>(update.progress().heldUp().keySet());
+        for (var topic : update.withSplits(update.subscriptions())) {
+            gone.remove(topic.name());
+            var awaited = update.awaited(topic);
+            withheld.addAll(updateHeldUp(update, topic, awaited));
+            if (!awaited.isEmpty()) ahead.put(topic, nextSplits(update, topic, awaited));
+        }
+        for (var topic : gone) update.setHeldUp(topic, new TreeSet<>());
+        ahead.forEach((topic, splits) -> splits.forEach(split -> scanIfDue(update, topic, split)));
+        UncommittedReadRules.probeIfDue(update, wait, ahead);
+        // a classic group gets what was withheld only with its next assignment
+        if (update.group() instanceof ClassicGroup classic && !wait.withheld().isEmpty()) {
             ClassicSplitRules.rebalanceIfDue(update, classic, wait, withheld);
-        // the wait of a classic group ends with its next assignment
-        if (withheld.isEmpty() && !(update.group() instanceof ClassicGroup)) update.setWait(null);
-        else update.checkAfter(wait.intervalMs(update.nowMs()));
+        } else if (ahead.isEmpty()) {
+            update.setWait(null);
+            return;
+        }
+        update.checkAfter(wait.intervalMs(update.nowMs()));
     }
 
-    /// @param splits those of a parent in the order of the growths
-    private static void askLeaders(SplitUpdate update, ClusterView.Topic topic, Set<Split> splits) {
-        var owners = update.owners(topic);
-        var parents = new HashSet<Integer>();
-        var scanned = new HashSet<Integer>();
-        for (var split : splits) {
-            int parent = split.parent();
-            if (parents.add(parent)) StartOffsetRules.findIfDue(update, topic, parent, owners.get(parent));
-            if (!split.isOpen() && !update.gate().hasPassed(topic, split) && scanned.add(parent))
-                scanIfDue(update, topic, split);
-        }
+    /// Returns the children that are withheld.
+    private static List<PartitionId> updateHeldUp(SplitUpdate update, ClusterView.Topic topic, List<Integer> awaited) {
+        var withheld = update.withheld(topic);
+        var heldUp = update.heldUp(topic.name());
+        heldUp.retainAll(new HashSet<>(awaited));
+        for (var child : withheld) heldUp.add(child.index());
+        update.setHeldUp(topic.name(), heldUp);
+        return withheld;
+    }
+
+    /// The first split that the group has not passed in each ancestor of these children.
+    private static Collection<Split> nextSplits(SplitUpdate update, ClusterView.Topic topic, List<Integer> children) {
+        var byParent = new TreeMap<Integer, Split>();
+        for (int child : children)
+            for (var split : topic.splits().before(child))
+                if (!update.gate().hasPassed(topic, split)) byParent.putIfAbsent(split.parent(), split);
+        return byParent.values();
     }
 
     private static void scanIfDue(SplitUpdate update, ClusterView.Topic topic, Split split) {
+        if (split.isOpen()) return;
         var parent = new PartitionId(topic.id(), split.parent());
         var last = update.progress().scan(parent);
         long position = update.gate().position(topic, split.parent());

@@ -85,6 +85,16 @@ public interface ClusterView {
         return true;
     }
 
+    /// Whether groups wait at the splits of a topic or view that are older than they are (`split.wait.groups`).
+    default boolean holdsLaterGroups(Uuid topic) {
+        return true;
+    }
+
+    /// Whether every node can pause the fetches of a group that waits at a split.
+    default boolean pausesFetches() {
+        return true;
+    }
+
     /// An existing topic.
     ///
     /// @param isView whether it shows records of another topic, so that it may have some from before it was created

@@ -3,6 +3,7 @@ package io.millrace.coordinator.group.state;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.activity.ChildFetches;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public sealed interface GroupCommand
                 GroupCommand.CommitOffsets,
                 GroupCommand.FetchOffsets,
                 GroupCommand.FindPositions,
+                GroupCommand.FindCandidates,
                 GroupCommand.DeleteOffsets,
                 GroupCommand.Describe,
                 GroupCommand.ListAll,
@@ -196,6 +198,9 @@ public sealed interface GroupCommand
 
     /// How far groups have consumed topics. Answered by [GroupResponse.PositionsFound].
     record FindPositions(long token, List<PositionQuery> queries) implements GroupCommand {}
+
+    /// Asks for the groups to which fetches of new partitions may belong.
+    record FindCandidates(long token, ChildFetches fetches) implements GroupCommand {}
 
     /// @param group null for the slowest of all groups that consume the topic; at most one such query for each topic
     record PositionQuery(TopicPartitions topic, @Nullable String group) {}

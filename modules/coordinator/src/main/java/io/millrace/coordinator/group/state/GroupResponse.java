@@ -8,6 +8,7 @@ import io.millrace.coordinator.topology.StreamsStatus;
 import io.millrace.coordinator.topology.StreamsTopology;
 import io.millrace.coordinator.topology.StreamsTopology.InternalTopic;
 import io.millrace.coordinator.topology.TopologyLayout;
+import io.millrace.model.activity.ChildFetches;
 import io.millrace.model.retention.GroupPosition;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ public sealed interface GroupResponse {
 
     /// Success, without data.
     record Done() implements GroupResponse {}
+
+    /// The answer to [GroupCommand.FindCandidates].
+    record CandidatesFound(List<ChildFetches.Candidate> candidates) implements GroupResponse {}
 
     /// JoinGroup failed.
     ///

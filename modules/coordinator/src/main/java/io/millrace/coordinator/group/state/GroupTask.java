@@ -54,9 +54,9 @@ public sealed interface GroupTask extends BackgroundTask<GroupCommand> {
     /// Looks for the first record that the group would get from this offset up to the split.
     record ScanParent(String group, Uuid topicId, Split split, long offset) implements SplitQuery {}
 
-    /// Finds the high watermarks of partitions.
-    record FindEnds(String group, List<PartitionId> partitions) implements SplitQuery {}
+    /// Finds out what the members do in parents, and the high watermarks of `partitions`.
+    record ProbeReaders(String group, List<ReadParent> parents, List<PartitionId> partitions) implements SplitQuery {}
 
-    /// Finds which offsets of a parent a client has looked up.
-    record FindLookups(String group, PartitionId parent, GroupCommand.Client client) implements SplitQuery {}
+    /// @param position of the group's next record; -1 if it does not matter whether others follow before the split
+    record ReadParent(Uuid topicId, Split split, GroupCommand.Client client, long position) {}
 }

@@ -2,8 +2,11 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.activity.OffsetLookups;
+import io.millrace.model.Split;
+import io.millrace.model.activity.ParentReading;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 
 /// The commands of a group that waits at splits. They come from its timer and its tasks.
 public sealed interface SplitCommand extends GroupCommand {
@@ -17,8 +20,14 @@ public sealed interface SplitCommand extends GroupCommand {
     record ParentScanned(String group, PartitionId parent, OffsetRange empty) implements SplitCommand {}
 
     /// @param ends without the partitions whose leaders have not answered
-    record EndsFound(String group, Map<PartitionId, Long> ends) implements SplitCommand {}
+    record ReadersProbed(String group, List<ProbedParent> parents, Map<PartitionId, Long> ends)
+            implements SplitCommand {}
 
-    /// @param lookups of the client that reads the parent; none if the leader has not answered
-    record LookupsFound(String group, PartitionId parent, OffsetLookups lookups) implements SplitCommand {}
+    /// @param isAtLastRecord whether the group lacks only one record before the split
+    record ProbedParent(Uuid topicId, Split split, ParentReading reading, boolean isAtLastRecord) {
+
+        public PartitionId id() {
+            return new PartitionId(topicId, split.parent());
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package io.millrace.coordinator.group.state;
 
-import io.millrace.coordinator.group.state.SplitProgress.Start;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
 
@@ -10,11 +9,20 @@ public record SplitGate(Group group, ClusterView cluster) {
     /// The assignor of Kafka Streams, whose members fail if their partitions do not match their tasks.
     private static final String STREAMS_ASSIGNOR = "stream";
 
-    /// Whether the partition must not be assigned yet.
-    public boolean withholds(ClusterView.Topic topic, int partition) {
+    /// Whether the group must not get the records of the partition yet.
+    public boolean awaits(ClusterView.Topic topic, int partition) {
         for (var split : topic.splits().before(partition))
-            if (!hasPassed(topic, split) || awaitsStart(topic, partition, split)) return applies();
+            if (!hasPassed(topic, split)) return applies() && !isExempt(topic, partition);
         return false;
+    }
+
+    /// Whether the partition must not even be assigned. Otherwise its replicas pause the member's fetches.
+    ///
+    /// Invariant: a withheld partition has a committed offset, so its start does not depend on when it is assigned.
+    public boolean withholds(ClusterView.Topic topic, int partition) {
+        var wait = progress().currentWait();
+        boolean wasRunning = wait != null && wait.withheld().contains(new PartitionId(topic.id(), partition));
+        return (wasRunning || !cluster.pausesFetches()) && committed(topic, partition) >= 0 && awaits(topic, partition);
     }
 
     /// Whether the group waits at splits at all.
@@ -29,15 +37,22 @@ public record SplitGate(Group group, ClusterView cluster) {
         return hasConsumers && cluster.waitsAtSplits(group.id());
     }
 
+    /// Whether the topic lets the group pass because the group is newer than the child. A growth gives each
+    /// existing group an offset or an offer there.
+    public boolean isExempt(ClusterView.Topic topic, int child) {
+        return committed(topic, child) < 0
+                && !progress().offers().containsKey(new PartitionId(topic.id(), child))
+                && !cluster.holdsLaterGroups(topic.id());
+    }
+
     public boolean hasPassed(ClusterView.Topic topic, Split split) {
         return split.isPassedAt(position(topic, split.parent()));
     }
 
-    /// The offset before which the group has nothing left to read, as far as is known.
+    /// The offset before which the group is taken to have nothing left to read. Clients never see it.
     public long position(ClusterView.Topic topic, int partition) {
         var id = new PartitionId(topic.id(), partition);
-        long position = committed(topic, partition);
-        if (position < 0) position = progress().starts().get(id) instanceof Start.AtEnd start ? start.offset() : 0;
+        long position = Math.max(committed(topic, partition), progress().assumed(id));
         var empty = progress().scan(id).empty();
         return empty.contains(position) ? empty.end() : position;
     }
@@ -46,12 +61,6 @@ public record SplitGate(Group group, ClusterView cluster) {
     public long committed(ClusterView.Topic topic, int partition) {
         var offset = group.offsets().committed(topic.name(), partition);
         return offset != null && offset.mayBelongTo(topic.id()) ? offset.offset() : -1;
-    }
-
-    private boolean awaitsStart(ClusterView.Topic topic, int child, Split split) {
-        return progress().starts().get(new PartitionId(topic.id(), split.parent())) instanceof Start.Unknown start
-                && start.isAwaited()
-                && committed(topic, child) < 0;
     }
 
     public SplitProgress progress() {

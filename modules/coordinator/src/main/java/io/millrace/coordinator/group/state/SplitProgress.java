@@ -5,8 +5,10 @@ import io.millrace.model.PartitionId;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a coordinator has found out about a group in topics with splits, beyond its committed offsets. It is
@@ -19,9 +21,9 @@ public final class SplitProgress {
     /// Shared by the groups that have never waited, and never changed.
     static final SplitProgress NONE = new SplitProgress();
 
-    /// A time in which partitions are withheld from the group.
+    /// A time in which the group awaits partitions.
     ///
-    /// @param withheld      what the assignment of a classic group lacks
+    /// @param withheld      the children that running members have not been assigned
     /// @param rebalanceAtMs when a classic group rebalances for the growth at `sinceMs`; -1 if that is not owed
     public record Wait(long sinceMs, Set<PartitionId> withheld, long rebalanceAtMs) {
 
@@ -53,30 +55,29 @@ public final class SplitProgress {
         static final Scan NONE = new Scan(new OffsetRange(0, 0), 0, false);
     }
 
-    /// Where the group has begun a partition in which it has no committed offset.
-    public sealed interface Start {
+    /// What shows that a group that waits is still at work.
+    ///
+    /// @param activeMs when it last fetched a record before a split, or committed a part of its backlog
+    /// @param ends     where that backlog ends: records that came later may keep a group busy for ever
+    /// @param backlog  the number of offsets between its commits and these ends
+    /// @param hasTimedOut whether a part of this wait has ended without a commit
+    public record Activity(long activeMs, Map<PartitionId, Long> ends, long backlog, boolean hasTimedOut) {
 
-        /// A member reads the partition, and the leader may know from where.
-        ///
-        /// @param askedMs   when the member learned that it has no offset; [#EARLIER] if before the wait
-        /// @param dueMs     when to ask the leader; [#RUNNING] while it is being asked
-        /// @param isAwaited whether the children wait for the leader's first answer
-        record Unknown(long askedMs, long dueMs, boolean isAwaited) implements Start {
-
-            public static final long EARLIER = -1;
-            public static final long RUNNING = Long.MAX_VALUE;
-        }
-
-        /// At what was the end then.
-        ///
-        /// @param offeredUntilMs until then, members get this offset as if it were committed
-        record AtEnd(long offset, long offeredUntilMs) implements Start {}
+        static final Activity NONE = new Activity(0, Map.of(), 0, false);
     }
 
+    /// In [#offers]: no member has asked for the offset yet.
+    public static final String NOT_TAKEN = "";
+
     private final Map<PartitionId, Scan> scans = new HashMap<>();
-    private final Map<PartitionId, Start> starts = new LinkedHashMap<>();
-    private final Map<PartitionId, Long> ends = new HashMap<>();
+    private final Map<PartitionId, Long> assumed = new HashMap<>();
+    private final Map<PartitionId, Long> begunMs = new HashMap<>();
+    private final Map<PartitionId, String> offers = new LinkedHashMap<>();
+    private final Map<String, List<Integer>> heldUp = new TreeMap<>();
     private @Nullable Wait currentWait;
+    private Activity activity = Activity.NONE;
+    private long nextProbeMs;
+    private long pausedMs;
 
     /// Null unless the group waits. While it does, the timer [TimerKeys#splits] is set.
     public @Nullable Wait currentWait() {
@@ -87,37 +88,66 @@ public final class SplitProgress {
         return scans.getOrDefault(parent, Scan.NONE);
     }
 
-    public Map<PartitionId, Start> starts() {
-        return Collections.unmodifiableMap(starts);
+    /// How far the group is taken to have read a parent, whatever it has committed.
+    public long assumed(PartitionId parent) {
+        return assumed.getOrDefault(parent, 0L);
     }
 
-    /// The offset at which a member begins if none is committed; -1 if that is up to the member.
-    public long offered(PartitionId partition, long nowMs) {
-        return starts.get(partition) instanceof Start.AtEnd start && nowMs < start.offeredUntilMs()
-                ? start.offset()
-                : -1;
+    /// When a member learned that it has no offset in a parent; 0 if that was before the wait.
+    public long begunMs(PartitionId parent) {
+        return begunMs.getOrDefault(parent, 0L);
     }
 
-    public boolean hasOffers(long nowMs) {
-        for (var partition : starts.keySet()) if (offered(partition, nowMs) >= 0) return true;
-        return false;
+    /// The children that begin at offset 0 without a commit, each with the assignment that has taken the offer.
+    public Map<PartitionId, String> offers() {
+        return Collections.unmodifiableMap(offers);
     }
 
-    /// See [SplitRecord.EndsNoted]; null if unknown.
-    public @Nullable Long end(PartitionId partition) {
-        return ends.get(partition);
+    /// The awaited partitions that are withheld, or whose fetches were paused, by topic.
+    public Map<String, List<Integer>> heldUp() {
+        return Collections.unmodifiableMap(heldUp);
+    }
+
+    public Activity activity() {
+        return activity;
+    }
+
+    /// When to ask the replicas of the parents about the members again.
+    public long nextProbeMs() {
+        return nextProbeMs;
+    }
+
+    /// When a fetch was last paused for the group.
+    public long pausedMs() {
+        return pausedMs;
     }
 
     long heapBytes() {
-        return (scans.size() + starts.size() + ends.size()) * Group.PARTITION_BYTES;
+        int entries = scans.size()
+                + assumed.size()
+                + begunMs.size()
+                + offers.size()
+                + activity.ends().size();
+        return entries * Group.PARTITION_BYTES;
     }
 
     void apply(SplitRecord record) {
         switch (record) {
-            case SplitRecord.WaitChanged changed -> currentWait = changed.next();
+            case SplitRecord.WaitChanged changed -> {
+                currentWait = changed.next();
+                if (currentWait == null) activity = Activity.NONE;
+            }
             case SplitRecord.ScanChanged changed -> scans.put(changed.parent(), changed.scan());
-            case SplitRecord.StartChanged changed -> starts.put(changed.partition(), changed.start());
-            case SplitRecord.EndsNoted noted -> noted.ends().forEach(ends::putIfAbsent);
+            case SplitRecord.PositionAssumed(var _, var parent, long offset) ->
+                assumed.merge(parent, offset, Math::max);
+            case SplitRecord.ParentBegun begun -> begunMs.put(begun.parent(), begun.timeMs());
+            case SplitRecord.OfferChanged changed -> offers.compute(changed.child(), (_, _) -> changed.taker());
+            case SplitRecord.ActivityChanged changed -> activity = changed.activity();
+            case SplitRecord.ProbeScheduled scheduled -> nextProbeMs = scheduled.timeMs();
+            case SplitRecord.FetchPaused paused -> pausedMs = paused.timeMs();
+            case SplitRecord.HeldUp(var _, var topic, var partitions) ->
+                heldUp.compute(topic, (_, _) -> partitions.isEmpty() ? null : partitions);
+            case SplitRecord.TimedOut _, SplitRecord.Abandoned _ -> {}
         }
     }
 }
