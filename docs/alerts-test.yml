@@ -288,6 +288,56 @@ tests:
       - {eval_time: 35m, expr: &alert 'count(ALERTS{alertname="MillraceGroupStands",alertstate="firing"})'}
       - {eval_time: 42m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: a lag without anything to read
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_lag_records{instance="n1",group="g",topic="t",partition="0"}'
+        values: '20000+100x60'
+      - series: 'millrace_group_lag_seconds{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0+60x60'
+      - series: 'millrace_group_unread_records{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0x60'
+      - series: 'millrace_group_unread_seconds{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0x60'
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{group="g",alertstate="firing"})'}
+
+  - name: a group that was used once, until it returns
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_lag_records{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0x20 20000+100x300'
+      - series: 'millrace_group_lag_seconds{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0x20 0+60x300'
+      - series: 'millrace_group_retention_used_percent{instance="n1",group="g",topic="t",partition="0"}'
+        values: '_x20 90x300'
+      - series: 'millrace_group_deleted_unread_records{instance="n1",group="g",topic="t",partition="0"}'
+        values: '_x40 7x280'
+      - series: 'millrace_group_idle_seconds{instance="n1",group="g"}'
+        values: '_x10 0x2 60+60x91 0x70'
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{group="g",alertstate="firing"})'}
+      - {eval_time: 104m, expr: 'count(ALERTS{group="g",alertstate="firing"})'}
+      - {eval_time: 105m, expr: 'count(ALERTS{group="g",alertstate="firing"})', exp_samples: [{value: 1}]}
+      - {eval_time: 140m, expr: 'count(ALERTS{group="g",alertstate="firing"})', exp_samples: [{value: 5}]}
+      - {eval_time: 170m, expr: 'count(ALERTS{group="g",alertstate="firing"})', exp_samples: [{value: 4}]}
+
+  - name: a service that has stopped
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_lag_records{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0x20 20000+100x300'
+      - series: 'millrace_group_lag_seconds{instance="n1",group="g",topic="t",partition="0"}'
+        values: '0x20 0+60x300'
+      - series: 'millrace_group_retention_used_percent{instance="n1",group="g",topic="t",partition="0"}'
+        values: '_x20 90x300'
+      - series: 'millrace_group_deleted_unread_records{instance="n1",group="g",topic="t",partition="0"}'
+        values: '_x40 7x280'
+      - series: 'millrace_group_idle_seconds{instance="n1",group="g"}'
+        values: '0x15 60+60x60'
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{group="g",alertstate="firing"})', exp_samples: [{value: 5}]}
+
   - name: MillraceClientStateNearLimit
     interval: 1m
     input_series:

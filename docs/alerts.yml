@@ -154,9 +154,28 @@ groups:
           summary: "the p99 of produce requests to {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           action: "Check the disk, and millrace_loop_utilisation_percent."
 
+      # A consumer group that was active for less than ten minutes, such as a console consumer's, raises no alerts
+      # until it returns. The first activity is 0 for a group that was long idle when Prometheus first saw it.
+      - record: millrace:group_first_active_seconds
+        expr: |
+          (min by (group) (last_over_time(millrace:group_first_active_seconds[1h]))
+              and on (group) last_over_time(millrace_group_idle_seconds[1h]))
+            or max by (group) ((time() - millrace_group_idle_seconds) * (millrace_group_idle_seconds < bool 600))
+
+      - record: millrace:group_used_once
+        expr: time() - (min by (group) (millrace_group_idle_seconds) > 0) - millrace:group_first_active_seconds < 600
+
+      # The metrics of unread records exist only where they differ from the lag.
+      - record: millrace:group_unread_records
+        expr: |
+          sum by (group, topic) (millrace_group_unread_records or millrace_group_lag_records)
+            unless on (group) millrace:group_used_once
+
       # Beyond 10,000 series on a node, the other partitions of a group share one series without topic and partition.
       - alert: MillraceGroupFallsBehind
-        expr: max by (group, topic) (millrace_group_lag_seconds) > 300
+        expr: |
+          max by (group, topic) (millrace_group_unread_seconds or millrace_group_lag_seconds) > 300
+            unless on (group) millrace:group_used_once
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -172,7 +191,7 @@ groups:
           action: "`millrace why {{ $labels.group }}` shows what it has to commit first, and how to end the wait."
 
       - alert: MillraceGroupLag
-        expr: sum by (group, topic) (millrace_group_lag_records) > 10000
+        expr: millrace:group_unread_records > 10000
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -180,7 +199,9 @@ groups:
           action: "millrace why GROUP names the cause."
 
       - alert: MillraceGroupNearsRetention
-        expr: max by (group, topic) (millrace_group_retention_used_percent) > 75
+        expr: |
+          max by (group, topic) (millrace_group_retention_used_percent) > 75
+            unless on (group) millrace:group_used_once
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -207,7 +228,9 @@ groups:
           sum by (group, topic) (
             max by (group, topic, partition) (millrace_group_deleted_unread_records)
               - (max by (group, topic, partition) (max_over_time(millrace_group_deleted_unread_records[1h] offset 1h))
+                  unless on (group) millrace:group_used_once offset 1h
                 or max by (group, topic, partition) (millrace_group_deleted_unread_records) * 0) > 0)
+            unless on (group) millrace:group_used_once
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} records of {{ $labels.topic }} were deleted before group {{ $labels.group }} read them"
@@ -222,9 +245,7 @@ groups:
           action: "`millrace group describe {{ $labels.group }}` says why, and what to do."
 
       - alert: MillraceGroupStands
-        expr: |
-          sum by (group, topic) (millrace_group_lag_records) > 0
-            and sum by (group, topic) (delta(millrace_group_lag_records[30m])) > 0
+        expr: millrace:group_unread_records > 0 and delta(millrace:group_unread_records[30m]) > 0
         for: 30m
         labels: {severity: warning}
         annotations:

@@ -1,7 +1,9 @@
 package io.millrace.client;
 
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.EmptyRangeField;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
@@ -141,10 +143,16 @@ public final class CoordinatorRequests {
             long offset,
             String metadata,
             int leaderEpoch,
-            @Nullable DeletedUnread deleted) {
+            @Nullable DeletedUnread deleted,
+            EmptyRange empty) {
 
         public Committed(long offset, String metadata) {
-            this(offset, metadata, -1, null);
+            this(offset, metadata, -1, null, EmptyRange.NONE);
+        }
+
+        /// See [EmptyRange#firstUnread].
+        public long firstUnread() {
+            return empty.firstUnread(offset);
         }
     }
 
@@ -169,7 +177,17 @@ public final class CoordinatorRequests {
                                         .setName(topic.getKey())
                                         .setPartitionIndexes(List.copyOf(topic.getValue())))
                                 .toList());
-        var request = new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable);
+        return fetch(kafka, new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable));
+    }
+
+    /// All offsets of the group, with [EmptyRange]s that are up to date. That may take a second.
+    public Map<String, Map<Integer, Committed>> scanned(RequestSender kafka) throws IOException, InterruptedException {
+        var wanted = new OffsetFetchRequestGroup().setGroupId(name).setTopics(null);
+        return fetch(kafka, PrivateTag.SCAN_FIRST.add(new OffsetFetchRequestData().setGroups(List.of(wanted))));
+    }
+
+    private Map<String, Map<Integer, Committed>> fetch(RequestSender kafka, OffsetFetchRequestData request)
+            throws IOException, InterruptedException {
         PrivateTag.DELETED_UNREAD.add(request);
         var response = send(kafka, Call.of(request), CoordinatorRequests::codeOf);
         var code = codeOf(response);
@@ -183,7 +201,8 @@ public final class CoordinatorRequests {
                         partition.committedOffset(),
                         metadata,
                         partition.committedLeaderEpoch(),
-                        DeletedUnreadField.read(partition).orElse(null));
+                        DeletedUnreadField.read(partition).orElse(null),
+                        EmptyRangeField.read(partition));
                 committed.computeIfAbsent(topic.name(), _ -> new TreeMap<>()).put(partition.partitionIndex(), offset);
             }
         }

@@ -101,6 +101,12 @@ public final class TierableLog {
         return first;
     }
 
+    /// The time since the first append to the segment with this offset, which is not before the start.
+    public long maxAgeMs(long offset) {
+        long nowNs = components.partitionDir().clock().monotonicNs();
+        return TimeUnit.NANOSECONDS.toMillis(nowNs - segments.segmentFor(offset).firstAppendNs());
+    }
+
     /// See [CleanableLog#isIdle].
     public boolean isIdle() {
         return log.cleanableLog().isIdle();

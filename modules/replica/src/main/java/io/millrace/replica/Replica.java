@@ -52,6 +52,16 @@ public sealed interface Replica permits Partition, DormantReplica {
         };
     }
 
+    /// The records from `offset` on are at most so old, as retention counts; `Long.MAX_VALUE` if that is unknown.
+    default long maxAgeMs(long offset) {
+        if (offset < tiers().localStartOffset()) return Long.MAX_VALUE;
+        return switch (this) {
+            case Partition partition -> partition.tiers().local().maxAgeMs(offset);
+            case DormantReplica dormant ->
+                dormant.log().directory().uptimeMs() - dormant.summary().oldest().firstAppendMs();
+        };
+    }
+
     /// The last stable offset: the first record of the earliest transaction that is open or whose marker is not
     /// committed; without any, the high watermark. Goes back only when the log is truncated.
     long lastStableOffset();

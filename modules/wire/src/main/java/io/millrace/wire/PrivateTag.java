@@ -64,6 +64,11 @@ public enum PrivateTag {
     OTHER_READERS(20_050),
     LISTED_COORDINATORS(20_180),
     DELETED_UNREAD(20_095),
+    EMPTY_RANGE(20_097),
+    /// Beside [#GROUP_POSITIONS]: the positions in views may be after the hidden records that follow them.
+    SKIPS_HIDDEN(20_098),
+    /// Asks the coordinator to bring the [#EMPTY_RANGE]s of a group up to date before it responds.
+    SCAN_FIRST(20_094),
     /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.
     READERS_OF(20_082),
 

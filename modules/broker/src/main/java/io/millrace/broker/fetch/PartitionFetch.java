@@ -262,7 +262,7 @@ final class PartitionFetch {
     /// Looks for records of a view. Reads on as long as there are few.
     private Promise<Boolean> readView(
             ViewRead view, Partition partition, ReadOptions options, int maxBytes, int lookups) {
-        PartitionViews.of(partition).onRead(view.records());
+        PartitionViews.of(partition).onConsumerRead(view.records());
         long offset = view.records().nextOffset();
         // the epoch belongs to the record before the requested offset
         var context = offset == requested.fetchOffset() ? readContext : readContext.withoutLastEpoch();

@@ -48,6 +48,11 @@ interface GroupCommandRouter {
     /// A consumer has got these offsets, and will go on from them.
     default void onOffsetsFetched(Shard caller, String group, List<FetchedOffset> offsets) {}
 
+    /// Runs a [RequestedScan].
+    default Promise<Boolean> scan(Shard caller, String group) {
+        return Promise.completed(true);
+    }
+
     /// Submits a command to every group coordinator shard of this node. The responses are by partition.
     Promise<Map<Integer, GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command);
 }

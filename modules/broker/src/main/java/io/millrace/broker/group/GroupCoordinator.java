@@ -80,7 +80,9 @@ public final class GroupCoordinator
         var lagBudget = new LagBudget(context.metrics().maxSeries());
         context.metrics().sharedHeap().track(lagBudget::usedBytes);
         this.lagMonitors = new PerShard<>(
-                shards, shard -> new GroupLagMonitor(shards, shard, context, logStarts, partitionEnds(), lagBudget));
+                shards,
+                shard -> new GroupLagMonitor(
+                        shards, shard, context, logStarts, partitionEnds(), recordSearch(shard), lagBudget));
         this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard, context.clock()));
         this.splitWaits = new PerShard<>(shards, _ -> new SplitWaitGauges(context.metrics(), context.clock()));
         for (var shard : shards.all()) shard.loop().execute(() -> scheduleLagMeasurement(shard));
@@ -153,6 +155,15 @@ public final class GroupCoordinator
     }
 
     @Override
+    public Promise<Boolean> scan(Shard caller, String group) {
+        return new RequestedScan(caller, this, recordSearch(caller), group).run(partitionEnds());
+    }
+
+    private RecordSearch recordSearch(Shard shard) {
+        return new RemoteRecordSearch(shard, clients.of(shard), UnreadScans.MAX_FETCHES);
+    }
+
+    @Override
     public Promise<Map<Integer, GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> command) {
         return coordinators.submitToEach(caller, command);
     }
@@ -205,7 +216,7 @@ public final class GroupCoordinator
                 !group.isEmpty(),
                 offsets.lastCommitMs(),
                 reader -> offsets.forEach((topic, committed) -> committed.forEach((partition, offset) ->
-                        reader.onOffset(group.id(), topic, partition, offset.offset(), 0, offset.deleted()))));
+                        reader.onOffset(topic, partition, GroupLagMonitor.Position.of(offset)))));
     }
 
     private record Kind(

@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.group.PartitionLag.Measurement;
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.read.BatchTimeLookup;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// The leaders of partitions without a replica on this node are asked for their bounds. For these partitions the
 /// lag in seconds is 0.
 ///
-/// It also exports how near a group is to losing records ([RetentionGauges]), and sends the [LogStartReports].
+/// It also starts the [UnreadScans], exports the [UnreadGauges], and sends the [LogStartReports].
 ///
 /// # Limits
 ///
@@ -74,9 +75,22 @@ final class GroupLagMonitor {
 
     /// Receives up to where groups have read.
     interface OffsetReader {
+        void onOffset(String topic, int partition, Position position);
+    }
 
-        /// @param finished how many records from `offset` on a share group has finished
-        void onOffset(String group, String topic, int partition, long offset, int finished, DeletedUnread deleted);
+    /// How far a group is in a partition.
+    ///
+    /// @param finished how many records from `offset` on a share group has finished
+    /// @param stored   null for a share group
+    record Position(long offset, int finished, DeletedUnread deleted, @Nullable CommittedOffset stored) {
+
+        static Position of(CommittedOffset stored) {
+            return new Position(stored.offset(), 0, stored.deleted(), stored);
+        }
+
+        static Position ofShareGroup(long offset, int finished, DeletedUnread deleted) {
+            return new Position(offset, finished, deleted, null);
+        }
     }
 
     private final Shards shards;
@@ -88,6 +102,7 @@ final class GroupLagMonitor {
     private final PartitionEnds ends;
     private final Clock clock;
     private final LagSeries series;
+    private final UnreadScans scans;
 
     /// Offsets whose timestamp must be looked up, the longest waiting first.
     private final LinkedHashSet<PartitionLag> awaitingTimestamp = new LinkedHashSet<>();
@@ -107,6 +122,7 @@ final class GroupLagMonitor {
             ShardContext context,
             LogStartReports logStarts,
             PartitionEnds ends,
+            RecordSearch search,
             LagBudget budget) {
         this.shards = shards;
         this.shard = shard;
@@ -116,7 +132,11 @@ final class GroupLagMonitor {
         this.starts = logStarts.starts();
         this.ends = ends;
         this.clock = context.clock();
-        this.series = new LagSeries(shards.all().indexOf(shard), budget, context.metrics(), awaitingTimestamp::remove);
+        this.scans = new UnreadScans(shard, search, logStarts.groups(), clock);
+        this.series = new LagSeries(shards.all().indexOf(shard), budget, context.metrics(), lag -> {
+            awaitingTimestamp.remove(lag);
+            scans.remove(lag);
+        });
     }
 
     /// Starts a round over all groups of the loop, unless the previous round is still running.
@@ -139,21 +159,28 @@ final class GroupLagMonitor {
             measureLags();
             return;
         }
-        for (sliceSize = 0; sliceSize < SLICE_SIZE && sources.hasNext(); sliceSize++)
-            sources.next().read().accept(this::onOffset);
+        for (sliceSize = 0; sliceSize < SLICE_SIZE && sources.hasNext(); sliceSize++) {
+            var source = sources.next();
+            source.read().accept((topic, partition, position) -> onOffset(source, topic, partition, position));
+        }
         sums.measureSlice(shard, starts, ends).thenAccept(_ -> Shards.execute(shard, () -> readSlice(sources)));
     }
 
-    private void onOffset(
-            String group, String topic, int partition, long committedOffset, int finished, DeletedUnread deleted) {
+    private void onOffset(Source source, String topic, int partition, Position position) {
+        var group = source.group();
         sliceSize++;
         var existing = shard.image().readableTopic(topic);
         if (existing.isEmpty() || existing.get().partition(partition).isEmpty()) return;
         var sourceId = shard.image().sourceId(existing.get().id());
         var key = new PartitionLag.Key(group, topic, partition);
         var lag = series.findOrAdd(key);
-        if (lag != null) lag.onCommittedOffset(round, sourceId, committedOffset, finished, deleted);
-        else if (series.trySum(group)) sums.add(group, new PartitionId(sourceId, partition), committedOffset, finished);
+        if (position.stored() != null) series.exportIdleTime(group);
+        if (lag != null) {
+            lag.onCommittedOffset(round, sourceId, position.offset(), position.finished(), position.deleted());
+            lag.onStored(existing.get().id(), position.stored(), source.hasMembers());
+        } else if (series.trySum(group)) {
+            sums.add(group, new PartitionId(sourceId, partition), position.offset(), position.finished());
+        }
     }
 
     /// Reads the lag from the partitions.
@@ -163,6 +190,7 @@ final class GroupLagMonitor {
                 .thenAccept(measured -> {
                     measured.forEach(PartitionLag::onMeasured);
                     reportLogStarts();
+                    scans.startPass(series.ofPartitions());
                     for (var lag : series.all()) {
                         if (lag.needsTimestamp()) awaitingTimestamp.add(lag);
                         else awaitingTimestamp.remove(lag);
@@ -190,12 +218,12 @@ final class GroupLagMonitor {
         });
     }
 
-    private void updateRetention(long nowMs) {
+    private void updateUnread(long nowMs) {
         var image = shard.image();
         var configs = new HashMap<String, LogConfig>();
         for (var lag : series.ofPartitions())
             image.topic(lag.topicId())
-                    .ifPresent(topic -> lag.updateRetention(
+                    .ifPresent(topic -> lag.updateUnread(
                             configs.computeIfAbsent(
                                     topic.name(),
                                     name -> LogConfig.from(context.topicValues().apply(image, name))),
@@ -233,9 +261,7 @@ final class GroupLagMonitor {
 
     private static Measurement measureLag(Shard owner, PartitionLag lag) {
         var partition = owner.replica(lag.topicId(), lag.partition());
-        if (partition == null) return Measurement.NO_LAG;
-        long bytes = Math.max(partition.sizeBytes(), partition.tiers().remote().bytes());
-        return lag.measure(partition.logStartOffset(), partition.highWatermark(), bytes);
+        return partition == null ? Measurement.NO_LAG : lag.measure(partition);
     }
 
     private void updateTimestamps() {
@@ -249,7 +275,7 @@ final class GroupLagMonitor {
             });
             long nowMs = clock.wallMs();
             series.all().forEach(lag -> lag.updateSeconds(nowMs));
-            updateRetention(nowMs);
+            updateUnread(nowMs);
             isRoundRunning = false;
         });
     }

@@ -14,11 +14,13 @@ import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.ShareGroupRecord;
 import io.millrace.coordinator.group.state.StreamsGroupRecord;
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
 import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.EmptyRangeField;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the records of `__consumer_offsets`, byte for byte as Kafka writes them, but for the
-/// [DeletedUnreadField].
+/// [DeletedUnreadField] and the [EmptyRangeField].
 ///
 /// A key starts with its type: 0 and 1 for a committed offset, 2 for a classic group, others as listed in
 /// [ConsumerGroupRecordCodec], [ShareGroupRecordCodec] and [StreamsGroupRecordCodec]. A value starts with its
@@ -124,9 +126,11 @@ final class GroupRecordCodec {
         var id = offset.topicId();
         boolean hasId = !id.equals(Uuid.ZERO_UUID);
         boolean hasDeleted = !offset.deleted().equals(DeletedUnread.NONE);
-        out.varint((hasId ? 1 : 0) + (hasDeleted ? 1 : 0));
+        boolean hasEmpty = !offset.empty().equals(EmptyRange.NONE);
+        out.varint((hasId ? 1 : 0) + (hasDeleted ? 1 : 0) + (hasEmpty ? 1 : 0));
         if (hasId) out.varint(TOPIC_ID_TAG).varint(2 * Long.BYTES).uuid(id);
         if (hasDeleted) out.tag(PrivateTag.DELETED_UNREAD.number(), DeletedUnreadField.toBytes(offset.deleted()));
+        if (hasEmpty) out.tag(PrivateTag.EMPTY_RANGE.number(), EmptyRangeField.toBytes(offset.empty()));
         return out.toBuffer();
     }
 
@@ -150,8 +154,9 @@ final class GroupRecordCodec {
         Map<Integer, ByteBuffer> tags = compact ? in.tags() : Map.of();
         var id = tags.get(TOPIC_ID_TAG);
         var topicId = id != null && id.remaining() == 2 * Long.BYTES ? new KafkaFieldReader(id).uuid() : Uuid.ZERO_UUID;
-        return new CommittedOffset(
-                offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, DeletedUnreadField.read(tags));
+        return new CommittedOffset(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId)
+                .with(DeletedUnreadField.read(tags))
+                .with(EmptyRangeField.read(tags));
     }
 
     private static ByteBuffer groupValue(GroupStored stored) {

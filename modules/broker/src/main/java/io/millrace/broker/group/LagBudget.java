@@ -19,7 +19,7 @@ final class LagBudget {
     static final int MAX_PARTITION_SERIES = 10_000;
 
     /// The heap of a series in the monitor, with its gauges.
-    static final long SERIES_BYTES = 1_000;
+    static final long SERIES_BYTES = 1_300;
 
     /// The rank of a running group.
     static final long RUNNING = Long.MAX_VALUE - 1;

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 final class LagSeries {
 
     private static final Logger LOG = LoggerFactory.getLogger(LagSeries.class);
+
+    private static final String IDLE = "millrace_group_idle_seconds";
 
     /// A group stays running for so long after its last activity.
     static final long RUNNING_MS = 600_000;
@@ -46,6 +49,11 @@ final class LagSeries {
 
         /// The last round that has read all its offsets for the sum.
         long summedRound;
+
+        /// Read by the threads that export metrics.
+        volatile long idleSeconds;
+
+        boolean hasIdleGauge;
 
         boolean isRunning(long nowMs) {
             return hasRun && nowMs - activeMs < RUNNING_MS;
@@ -83,7 +91,7 @@ final class LagSeries {
             claims.add(new LagBudget.Claim(loop, source.group(), source.offsets(), rank(source, nowMs)));
         var allotted = budget.allot(loop, claims);
         if (allotted.size() < sources.size()) warnOnce();
-        groups.keySet().retainAll(allotted.keySet());
+        retainGroups(allotted.keySet());
         var measured = new ArrayList<Source>();
         for (var source : sources) {
             var count = allotted.get(source.group());
@@ -94,6 +102,7 @@ final class LagSeries {
                 group.activeMs = source.hasMembers() ? nowMs : source.committedMs();
                 group.hasRun = source.hasMembers();
             }
+            group.idleSeconds = source.hasMembers() ? 0 : Math.max(1, (nowMs - group.activeMs) / 1000);
             boolean needsSum = count < source.offsets();
             var sum = sums.get(source.group());
             if (sum != null && !needsSum) remove(sum);
@@ -105,6 +114,22 @@ final class LagSeries {
         scheduleSums(measured, false, nowMs);
         measured.removeIf(source -> !isSummedNow(source.group()) && of(source).count == 0);
         return measured;
+    }
+
+    /// Lets alerts tell a consumer group that is in use from a group that somebody has used once.
+    void exportIdleTime(String id) {
+        var group = groups.get(id);
+        if (group == null || group.hasIdleGauge) return;
+        group.hasIdleGauge = true;
+        var help = "Time since a consumer group last had members or committed; 0 only while it has members.";
+        metrics.gauge(IDLE, help, () -> group.idleSeconds, "group", id);
+    }
+
+    private void retainGroups(Set<String> kept) {
+        groups.forEach((id, group) -> {
+            if (group.hasIdleGauge && !kept.contains(id)) metrics.remove(IDLE, "group", id);
+        });
+        groups.keySet().retainAll(kept);
     }
 
     private long rank(Source source, long nowMs) {
@@ -197,7 +222,7 @@ final class LagSeries {
 
     void removeAll() {
         all().forEach(this::remove);
-        groups.clear();
+        retainGroups(Set.of());
         budget.allot(loop, List.of());
     }
 

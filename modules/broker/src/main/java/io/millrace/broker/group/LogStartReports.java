@@ -34,7 +34,7 @@ record LogStartReports(GroupCommandRouter groups, PartitionEnds starts, Clock cl
                 var stored = Objects.requireNonNull(each.offset());
                 if (start != null
                         && start.code() == Errors.NONE
-                        && stored.deleted().isOutdatedBy(start.offset(), stored.offset()))
+                        && stored.deleted().isOutdatedBy(start.offset(), stored.firstUnread()))
                     changed.add(new LogStart(each.topic(), each.partition(), start.offset(), start.deletedOnRequest()));
             });
             if (!changed.isEmpty()) send(caller, group, changed);

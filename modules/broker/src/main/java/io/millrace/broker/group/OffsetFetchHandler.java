@@ -15,6 +15,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.EmptyRangeField;
 import io.millrace.wire.OwnOffsetField;
 import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// If the client requires stable offsets, those that an open transaction may change are refused with the retriable
 /// error `UNSTABLE_OFFSET_COMMIT`.
 ///
-/// Consumers name their partitions, and may get [FirstOffsets]. Tools ask for all offsets, and get only what is
-/// committed.
+/// Consumers name their partitions, and may get [FirstOffsets] or [ResumeOffsets]. Tools ask for all offsets, and
+/// get only what is committed.
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
 
     /// From this version on the response has an error code for the whole group.
@@ -63,15 +64,23 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
 
     private final GroupCommandRouter groups;
     private final FirstOffsets firstOffsets;
+    private final ResumeOffsets resumeOffsets;
 
     /// @param starts finds the first offsets of partitions
     public OffsetFetchHandler(GroupCommandRouter groups, PartitionEnds starts) {
         this.firstOffsets = new FirstOffsets(starts);
+        this.resumeOffsets = new ResumeOffsets(starts);
         this.groups = groups;
     }
 
     @Override
     public Promise<OffsetFetchResponseData> handle(RequestContext context, OffsetFetchRequestData request) {
+        if (request.groups().size() != 1 || !PrivateTag.SCAN_FIRST.isIn(request)) return fetchAll(context, request);
+        return groups.scan(context.shard(), request.groups().getFirst().groupId())
+                .flatMap(_ -> fetchAll(context, request));
+    }
+
+    private Promise<OffsetFetchResponseData> fetchAll(RequestContext context, OffsetFetchRequestData request) {
         int version = context.version();
         OffsetFormat format = offset -> partition(context, offset, request);
         if (version < FIRST_VERSION_WITH_GROUPS)
@@ -107,11 +116,12 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
                         context.shard(),
                         group.groupId(),
                         token -> new FetchOffsets(token, group.groupId(), member, topics))
-                .map(result -> {
-                    if (topics != null && result instanceof OffsetsFetched found)
-                        groups.onOffsetsFetched(context.shard(), group.groupId(), found.partitions());
-                    return response(context, image, group, format, result);
+                .flatMap(result -> {
+                    if (topics == null || !(result instanceof OffsetsFetched found)) return Promise.completed(result);
+                    groups.onOffsetsFetched(context.shard(), group.groupId(), found.partitions());
+                    return resumeOffsets.raise(context.shard(), found);
                 })
+                .map(result -> response(context, image, group, format, result))
                 .flatMap(response ->
                         topics == null ? Promise.completed(response) : firstOffsets.fillIn(context, response));
     }
@@ -212,8 +222,10 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
             RequestContext context, FetchedOffset fetched, OffsetFetchRequestData request) {
         if (!request.requireStable() || !fetched.isPending()) {
             var partition = partition(fetched.partition(), fetched.offset());
-            if (fetched.offset() != null && PrivateTag.DELETED_UNREAD.isIn(request))
+            if (fetched.offset() != null && PrivateTag.DELETED_UNREAD.isIn(request)) {
                 DeletedUnreadField.with(fetched.offset().deleted(), partition);
+                EmptyRangeField.with(fetched.offset().empty(), partition);
+            }
             boolean isOwn = partition.committedLeaderEpoch() != CommittedOffset.COPIED;
             return OwnOffsetField.with(isOwn && OwnOffsetField.isIn(request), partition)
                     .setCommittedLeaderEpoch(

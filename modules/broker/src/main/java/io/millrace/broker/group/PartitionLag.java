@@ -1,14 +1,17 @@
 package io.millrace.broker.group;
 
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.log.config.LogConfig;
 import io.millrace.model.ConsumerLag;
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.Metrics;
-import java.util.concurrent.TimeUnit;
+import io.millrace.replica.Replica;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The lag of one group in one partition, or one of the [LagSums], exported as two gauges. Used on the loop that
 /// coordinates the group.
@@ -44,7 +47,12 @@ final class PartitionLag {
     /// @param records          the number of offsets from there to the high watermark, without finished ones
     /// @param log              from its start to the high watermark
     /// @param logBytes         its size; 0 without a replica on this node
-    record Measurement(long firstUncommitted, long records, OffsetRange log, long logBytes) {
+    /// @param maxAgeMs         no unread record has been in the log for longer
+    record Measurement(long firstUncommitted, long records, OffsetRange log, long logBytes, long maxAgeMs) {
+
+        Measurement(long firstUncommitted, long records, OffsetRange log, long logBytes) {
+            this(firstUncommitted, records, log, logBytes, Long.MAX_VALUE);
+        }
 
         static final Measurement NO_LAG = new Measurement(NO_OFFSET, 0, new OffsetRange(0, 0), 0);
 
@@ -59,7 +67,7 @@ final class PartitionLag {
     }
 
     private final Key key;
-    private final RetentionGauges retention;
+    private final UnreadGauges gauges;
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong seconds = new AtomicLong();
     private Uuid topicId = Uuid.ZERO_UUID;
@@ -75,14 +83,18 @@ final class PartitionLag {
 
     private long timestampMs = NO_TIMESTAMP;
 
-    /// The records before this offset existed at `seenMs`. That bounds their age where no timestamp can be read.
-    private long seenEnd;
+    private ArrivalTime ofUncommitted = new ArrivalTime();
+    private final ArrivalTime ofUnread = new ArrivalTime();
 
-    private long seenMs;
+    /// Null for a sum, and for a share group: its leaders pass the offsets that have nothing to read.
+    private @Nullable UnreadPosition unread;
+
+    /// See [EmptyRange#firstUnread].
+    private long firstUnread;
 
     PartitionLag(Key key, Metrics metrics) {
         this.key = key;
-        this.retention = new RetentionGauges(metrics, key);
+        this.gauges = new UnreadGauges(metrics, key);
         this.partition = key.partition();
         metrics.gauge(RECORDS, "Records a group has not committed yet." + LIMIT_HELP, records::get, key.labels());
         metrics.gauge(
@@ -96,7 +108,7 @@ final class PartitionLag {
     void removeGauges(Metrics metrics) {
         metrics.remove(RECORDS, key.labels());
         metrics.remove(SECONDS, key.labels());
-        retention.remove();
+        gauges.remove();
     }
 
     Key key() {
@@ -116,6 +128,20 @@ final class PartitionLag {
         return Measurement.of(committedOffset, finished, logStart, highWatermark, logBytes);
     }
 
+    /// The lag in a replica on this node. Runs on its loop.
+    Measurement measure(Replica replica) {
+        long bytes = Math.max(replica.sizeBytes(), replica.tiers().remote().bytes());
+        var lag = measure(replica.logStartOffset(), replica.highWatermark(), bytes);
+        if (lag.records() == 0) return lag;
+        long maxAgeMs = replica.maxAgeMs(Math.max(firstUnread, lag.firstUncommitted()));
+        return new Measurement(lag.firstUncommitted(), lag.records(), lag.log(), bytes, maxAgeMs);
+    }
+
+    @Nullable
+    UnreadPosition unread() {
+        return unread;
+    }
+
     Measurement measurement() {
         return measurement;
     }
@@ -125,15 +151,31 @@ final class PartitionLag {
         lastRound = round;
         this.topicId = topicId;
         committedOffset = offset;
+        firstUnread = offset;
         this.finished = finished;
         this.deleted = deleted;
+    }
+
+    /// Follows [#onCommittedOffset].
+    ///
+    /// @param readId of the topic or view that the group reads
+    /// @param stored null for a share group
+    void onStored(Uuid readId, @Nullable CommittedOffset stored, boolean hasMembers) {
+        if (stored == null || !stored.mayBelongTo(readId)) {
+            unread = null;
+            return;
+        }
+        if (unread == null || !unread.partition().topicId().equals(readId))
+            unread = new UnreadPosition(new PartitionId(readId, partition), !readId.equals(topicId), stored);
+        unread.onStored(stored, hasMembers);
+        firstUnread = stored.firstUnread();
     }
 
     /// Chooses the partition in which the age of a sum is looked up.
     void takeAgeFrom(PartitionId source) {
         if (!source.topicId().equals(topicId) || source.index() != partition) {
             timestampOffset = NO_OFFSET;
-            seenEnd = 0;
+            ofUncommitted = new ArrivalTime();
         }
         topicId = source.topicId();
         partition = source.index();
@@ -146,6 +188,7 @@ final class PartitionLag {
     void onMeasured(Measurement latest) {
         measurement = latest;
         records.set(latest.records());
+        if (unread != null && !latest.equals(Measurement.NO_LAG)) unread.onMeasured(latest.log());
     }
 
     /// Whether the timestamp of the first uncommitted record must be looked up.
@@ -166,29 +209,44 @@ final class PartitionLag {
             timestampMs = NO_TIMESTAMP;
             timestampOffset = NO_OFFSET;
         }
-        long end = measurement.log().end();
-        if (measurement.firstUncommitted() >= seenEnd || end < seenEnd) {
-            seenEnd = end;
-            seenMs = nowMs;
-        }
+        ofUncommitted.update(measurement.firstUncommitted(), measurement.log().end(), nowMs);
         seconds.set(Math.max(0, ageMs(nowMs) / 1000));
     }
 
     private long ageMs(long nowMs) {
         if (timestampMs != NO_TIMESTAMP) return nowMs - timestampMs;
         boolean awaitsFirstLookup = measurement.records() > 0 && timestampOffset == NO_OFFSET;
-        return awaitsFirstLookup ? nowMs - seenMs : 0;
+        return awaitsFirstLookup ? ofUncommitted.minAgeMs(nowMs) : 0;
     }
 
-    /// Whether the start of the log changes how many records the group has lost.
+    /// Whether the start of the log changes what is stored with the offset.
     boolean hasNewLogStart() {
-        return !measurement.equals(Measurement.NO_LAG)
-                && deleted.isOutdatedBy(measurement.log().first(), committedOffset);
+        if (measurement.equals(Measurement.NO_LAG)) return false;
+        long start = measurement.log().first();
+        var empty = unread == null ? EmptyRange.NONE : unread.stored().empty();
+        return deleted.isOutdatedBy(start, firstUnread) || !empty.withLogStart(start, committedOffset).equals(empty);
     }
 
     /// Called after [#updateSeconds].
-    void updateRetention(LogConfig config, long nowMs) {
-        retention.setDeleted(deleted.count(committedOffset));
-        retention.setUsage(measurement, Math.max(TimeUnit.SECONDS.toMillis(seconds.get()), nowMs - seenMs), config);
+    void updateUnread(LogConfig config, long nowMs) {
+        gauges.setDeleted(deleted.count(firstUnread));
+        if (measurement.equals(Measurement.NO_LAG)) return;
+        long next = unread == null ? measurement.firstUncommitted() : unread.next();
+        long end = measurement.log().end();
+        ofUnread.update(next, end, nowMs);
+        long count = Math.clamp(end - next, 0, measurement.records());
+        long ageMs = count == 0 ? 0 : unreadAgeMs(next, nowMs);
+        gauges.setRecords(count, measurement.records());
+        gauges.setSeconds(ageMs / 1000, seconds.get());
+        gauges.setUsage(new Measurement(next, count, measurement.log(), measurement.logBytes()), ageMs, config);
+    }
+
+    /// By the record's timestamp, as far as that can be the time of its arrival.
+    private long unreadAgeMs(long next, long nowMs) {
+        long ageMs = 0;
+        if (next == measurement.firstUncommitted()) ageMs = ageMs(nowMs);
+        else if (unread != null && unread.timestampMs() >= 0) ageMs = nowMs - unread.timestampMs();
+        long maxAgeMs = Math.min(measurement.maxAgeMs(), ofUnread.maxAgeMs(nowMs));
+        return Math.max(0, Math.max(ofUnread.minAgeMs(nowMs), Math.min(ageMs, maxAgeMs)));
     }
 }

@@ -131,11 +131,10 @@ final class ShareGroupProgress {
                 .forEach((partition, state) -> shard.image()
                         .readableTopic(partition.topicId())
                         .ifPresent(topic -> reader.onOffset(
-                                partition.group(),
                                 topic.name(),
                                 partition.partition(),
-                                state.startOffset(),
+                                GroupLagMonitor.Position.ofShareGroup(state.startOffset(),
                                 Math.max(0, state.completeCount()),
-                                state.progress().deleted())));
+                                state.progress().deleted()))));
     }
 }

@@ -13,49 +13,34 @@ import io.millrace.model.activity.OffsetLookups;
 import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
-import io.millrace.wire.CommittedBatches;
 import io.millrace.wire.OffsetLookupsField;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Asks the leaders of partitions what a group that waits at splits needs to know. Belongs to one event loop.
-///
-/// A parent is scanned with the fetches of a `read_committed` consumer, so views, transactions and the object
-/// store need no rules of their own.
 final class SplitQueries {
 
-    private static final int FETCH_VERSION = 13;
     private static final int LIST_OFFSETS_VERSION = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    /// A fetch may wait for the object store, and must not delay other requests.
-    private static final int FETCH_CHANNEL = 1;
-
-    private static final int FETCH_WAIT_MS = 100;
-    private static final int FETCH_BYTES = 64 << 10;
 
     /// In one scan. The next scan goes on from there.
     private static final int MAX_FETCHES = 256;
 
     private final Shard shard;
     private final BrokerClients clients;
+    private final RecordSearch search;
     private final PartitionEnds starts;
     private final PartitionEnds ends;
 
     SplitQueries(Shard shard, BrokerClients clients) {
         this.shard = shard;
         this.clients = clients;
+        this.search = new RemoteRecordSearch(shard, clients, MAX_FETCHES);
         this.starts = new RemotePartitionEnds(_ -> clients, RemotePartitionEnds.EARLIEST);
         this.ends = new RemotePartitionEnds(_ -> clients, RemotePartitionEnds.LATEST);
     }
@@ -64,7 +49,7 @@ final class SplitQueries {
         return switch (query) {
             case GroupTask.ScanParent(var group, var topicId, var split, long offset) -> {
                 var parent = new PartitionId(topicId, split.parent());
-                yield scan(parent, split, offset, 0)
+                yield scan(parent, split, offset)
                         .map(next -> new SplitCommand.ParentScanned(group, parent, new OffsetRange(offset, next)));
             }
             case GroupTask.FindEnds(var group, var partitions) ->
@@ -75,37 +60,14 @@ final class SplitQueries {
     }
 
     /// The offset up to which a consumer certainly gets no record, if it begins at `offset`.
-    private Promise<Long> scan(PartitionId parent, Split split, long offset, int fetches) {
-        if (offset >= split.offset() || fetches == MAX_FETCHES) return Promise.completed(offset);
-        return fetch(parent, offset)
-                .flatMap(data -> {
-                    boolean isRead = data.errorCode() == Errors.NONE.code();
-                    if (isRead && offset < data.highWatermark()) return Promise.completed(skipInvisible(data, offset));
-                    return isRead || data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()
-                            ? skipMissing(parent, split, offset)
-                            : Promise.completed(offset);
-                })
-                .flatMap(next -> next == offset ? Promise.completed(offset) : scan(parent, split, next, fetches + 1));
-    }
-
-    private static long skipInvisible(PartitionData data, long offset) {
-        if (!(data.records() instanceof MemoryRecords records)) return offset;
-        var committed = new CommittedBatches(data);
-        long next = offset;
-        for (var batch : records.batches()) {
-            if (committed.accept(batch)) {
-                if (batch.isCompressed()) return Math.max(next, batch.baseOffset());
-                // a view leaves gaps in its batches
-                try {
-                    for (var record : batch)
-                        if (record.offset() >= offset) return Math.clamp(record.offset(), next, batch.nextOffset());
-                } catch (InvalidRecordException _) {
-                    return next; // the members meet the same batch
-                }
-            }
-            next = Math.max(next, batch.nextOffset());
-        }
-        return next;
+    private Promise<Long> scan(PartitionId parent, Split split, long offset) {
+        return search.find(parent, offset, split.offset()).flatMap(found -> {
+            boolean isMissing = found.stop() == RecordSearch.Stop.END || found.stop() == RecordSearch.Stop.OUT_OF_RANGE;
+            if (!isMissing || found.offset() >= split.offset()) return Promise.completed(found.offset());
+            return skipMissing(parent, split, found.offset())
+                    .flatMap(next -> search.find(parent, next, split.offset()))
+                    .map(RecordSearch.Result::offset);
+        });
     }
 
     /// Skips deleted records, and those that a log has lost. A mirror or a read-only cluster may still get them.
@@ -116,26 +78,6 @@ final class SplitQueries {
                 .flatMap(end -> isComplete && end.getOrDefault(parent, Long.MAX_VALUE) <= offset
                         ? Promise.completed(split.offset())
                         : find(starts, List.of(parent)).map(start -> Math.max(offset, start.getOrDefault(parent, 0L))));
-    }
-
-    private Promise<PartitionData> fetch(PartitionId parent, long offset) {
-        var wanted = new FetchRequestData.FetchPartition()
-                .setPartition(parent.index())
-                .setFetchOffset(offset)
-                .setPartitionMaxBytes(FETCH_BYTES);
-        var request = new FetchRequestData()
-                .setMinBytes(1)
-                .setMaxWaitMs(FETCH_WAIT_MS)
-                .setMaxBytes(FETCH_BYTES)
-                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
-                .setTopics(List.of(new FetchRequestData.FetchTopic()
-                        .setTopicId(parent.topicId())
-                        .setPartitions(List.of(wanted))));
-        return askLeader(parent, FETCH_CHANNEL, FETCH_VERSION, request)
-                .map(outcome -> outcome instanceof Outcome.Response(FetchResponseData response)
-                                && !response.responses().isEmpty()
-                        ? response.responses().getFirst().partitions().getFirst()
-                        : new PartitionData().setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()));
     }
 
     private Promise<OffsetLookups> lookups(GroupTask.FindLookups task) {

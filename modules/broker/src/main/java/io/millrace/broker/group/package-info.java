@@ -10,6 +10,7 @@
 ///   [GroupRecordFields] has what the last two share.
 /// - **Cluster metadata** [ImageClusterView] is the part that groups see.
 /// - **Background** [GroupTaskExecutor] runs long computations; [GroupLagMonitor] and [LagSeries] export lag.
+/// - **What is left to read** [RecordSearch] finds it for [SplitQueries], [UnreadScans] and [RequestedScan].
 /// - **State of share groups** is in `queue.sharestate`; [PartitionEnds] finds the ends of partitions on other nodes.
 ///
 /// Read [GroupCoordinator] first, then any handler.

@@ -413,7 +413,7 @@ class GroupLagMonitorTest extends LagMonitorFixture {
         abandon(0, 50);
         var other = newMonitor(1, budget);
         var billing = new GroupLagMonitor.Source(
-                "billing", 1, true, 0, reader -> reader.onOffset("billing", "orders", 0, 0, 0, deleted));
+                "billing", 1, true, 0, reader -> reader.onOffset("orders", 0, position(0)));
         for (int round = 0; round < 2; round++) {
             other.startRound(List.of(billing));
             runRound();
@@ -442,9 +442,12 @@ class GroupLagMonitorTest extends LagMonitorFixture {
         var sources = IntStream.range(0, 500)
                 .mapToObj(i -> new GroupLagMonitor.Source("console-consumer-" + i, 1, false, 0, _ -> {}))
                 .toList();
-        for (var source : series.beginRound(1, sources, 0))
-            Objects.requireNonNull(series.findOrAdd(new PartitionLag.Key(source.group(), "orders", 0)))
-                    .onMeasured(PartitionLag.Measurement.of(1, 0, 0, 10, 100));
+        for (var source : series.beginRound(1, sources, 0)) {
+            var added = Objects.requireNonNull(series.findOrAdd(new PartitionLag.Key(source.group(), "orders", 0)));
+            added.onStored(BrokerFixture.ORDERS, position(1).stored(), false);
+            added.onMeasured(PartitionLag.Measurement.of(1, 0, 0, 10, 100));
+            series.exportIdleTime(source.group());
+        }
         HeapSize.assertAtMost(budget.usedBytes(), HeapSize.of(series), series);
     }
 }

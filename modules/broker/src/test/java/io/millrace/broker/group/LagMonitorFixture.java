@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.BrokerFixture;
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.model.DeletedUnread;
 import io.millrace.model.Promise;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +46,8 @@ abstract class LagMonitorFixture {
 
     DeletedUnread deleted = DeletedUnread.NONE;
 
+    RecordSearch search = (_, first, _) -> Promise.completed(new RecordSearch.Result(RecordSearch.Stop.RECORD, first));
+
     /// The committed offsets of each group in `orders`, by partition.
     final Map<String, Map<Integer, Long>> committed = new LinkedHashMap<>();
 
@@ -68,6 +72,7 @@ abstract class LagMonitorFixture {
                         fixture.clock),
                 (_, partitions) ->
                         Promise.completed(partitions.stream().collect(Collectors.toMap(id -> id, _ -> endElsewhere))),
+                (id, first, end) -> search.find(id, first, end),
                 budget);
     }
 
@@ -84,8 +89,13 @@ abstract class LagMonitorFixture {
                 withMembers.contains(group),
                 committedMs.getOrDefault(group, 0L),
                 reader -> offsets.forEach(
-                        (partition, offset) -> reader.onOffset(group, topic, partition, offset, finished, deleted)))));
+                        (partition, offset) -> reader.onOffset(topic, partition, position(offset))))));
         lag.startRound(sources);
+    }
+
+    GroupLagMonitor.Position position(long offset) {
+        if (finished > 0) return GroupLagMonitor.Position.ofShareGroup(offset, finished, deleted);
+        return GroupLagMonitor.Position.of(new CommittedOffset(offset, -1, "", 0, -1, Uuid.ZERO_UUID).with(deleted));
     }
 
     /// Runs a whole round.

@@ -157,6 +157,7 @@ class ConsumerRetentionTest {
 
         @Override
         public Promise<Outcome> send(ApiKeys api, short version, ApiMessage request, Duration timeout) {
+            if (api == ApiKeys.FETCH) return Promise.completed(new Outcome.NoResponse("this node serves no fetches"));
             return handler.handle(TestRequests.of(version, shard), (ListGroupsRequestData) request)
                     .map(Outcome.Response::new);
         }

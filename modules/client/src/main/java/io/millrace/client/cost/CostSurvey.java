@@ -140,7 +140,9 @@ public final class CostSurvey {
         topics.measure(measured);
         // any of them may be a view of a topic that loses records
         topics.describe(groups.topicsOfAll(groups.byName().keySet()), List.of());
-        groups.countJobs(kafka, topic -> measured.contains(topic) || measured.contains(topics.source(topic)));
+        Predicate<String> isMeasured = topic -> measured.contains(topic) || measured.contains(topics.source(topic));
+        groups.countJobs(kafka, isMeasured);
+        groups.scan(kafka, isMeasured);
         var losses = new RecordLosses(topics, groups, deletedOffsets.keySet(), costs);
         for (var each : cutoffs.entrySet())
             losses.addCutoff(each.getKey(), each.getValue(), System.currentTimeMillis());

@@ -8,6 +8,7 @@ import io.millrace.client.plan.Effect;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.EmptyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,6 +33,11 @@ final class RecordLosses {
         long position(TopicPartition inSource) {
             var committed = group.committed().get(new TopicPartition(topic, inSource.partition()));
             return committed == null ? 0 : committed.offset();
+        }
+
+        EmptyRange emptyRange(TopicPartition inSource) {
+            var progress = group.progress().get(new TopicPartition(topic, inSource.partition()));
+            return progress == null ? EmptyRange.NONE : progress.offset().empty();
         }
     }
 
@@ -99,9 +105,14 @@ final class RecordLosses {
         var positions = new HashMap<String, Long>();
         for (var reader : readersOf(partition.topic()))
             if (isAwaited(reader, awaited))
-                positions.merge(reader.group.group(), reader.position(partition), Math::min);
+                positions.merge(reader.group.group(), consumedEnd(reader, partition), Math::min);
         if (positions.size() >= awaited.size()) return Collections.min(positions.values());
         return groups.isComplete() || groups.byName().keySet().containsAll(awaited) ? Long.valueOf(0) : null;
+    }
+
+    private long consumedEnd(Reader reader, TopicPartition partition) {
+        long position = reader.position(partition);
+        return topics.isView(reader.topic) ? reader.emptyRange(partition).skip(position) : position;
     }
 
     private static boolean isAwaited(Reader reader, Set<String> awaited) {
@@ -185,7 +196,7 @@ final class RecordLosses {
     private Tally unread(Reader reader, String measured, Function<TopicPartition, @Nullable Long> end) {
         var jobs = groups.jobs().getOrDefault(reader.group.group(), Map.of());
         return topics.sum(measured, each -> {
-            var count = countBetween(each, reader.position(each), end.apply(each));
+            var count = countBetween(each, reader.position(each), end.apply(each), reader.emptyRange(each));
             var unfinished = jobs.get(new TopicPartition(reader.topic, each.partition()));
             return count == null || unfinished == null ? count : Long.valueOf(Math.min(count, unfinished));
         });
@@ -203,9 +214,12 @@ final class RecordLosses {
     }
 
     private @Nullable Long countBetween(TopicPartition partition, long first, @Nullable Long end) {
+        return countBetween(partition, first, end, EmptyRange.NONE);
+    }
+
+    private @Nullable Long countBetween(TopicPartition partition, long first, @Nullable Long end, EmptyRange empty) {
         if (end == null) return null;
-        return Math.max(
-                0, topics.bounds().clamp(partition, end) - topics.bounds().clamp(partition, first));
+        return empty.countOthers(topics.bounds().clamp(partition, first), topics.bounds().clamp(partition, end));
     }
 
     /// Records are counted by their offsets, and views and compacted topics have gaps.

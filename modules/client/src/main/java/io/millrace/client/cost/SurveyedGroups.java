@@ -12,6 +12,7 @@ import io.millrace.client.queue.QueueCounts;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.model.access.Operation;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,11 @@ record SurveyedGroups(
 
     /// Each takes several requests. The jobs of further queues are counted by their offsets.
     private static final int MAX_COUNTED_QUEUES = 20;
+
+    /// Beyond these limits, groups are counted by what their coordinators have found some seconds ago.
+    private static final int MAX_SCANNED_GROUPS = 20;
+
+    private static final Duration MAX_SCAN_TIME = Duration.ofSeconds(2);
 
     /// @param named    the groups that the plan changes
     /// @param needsAll whether the plan takes records away, which any group may read
@@ -83,6 +89,20 @@ record SurveyedGroups(
                 if (count != null) counts.put(new TopicPartition(each.topic(), each.partition()), count);
             }
         }
+    }
+
+    /// Finds out which offsets have nothing to read for the consumer groups of some topics.
+    void scan(RequestSender kafka, Predicate<String> isWantedTopic) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + MAX_SCAN_TIME.toNanos();
+        var names = byName.values().stream()
+                .filter(group -> !group.isShared())
+                .map(GroupOffsets::group)
+                .filter(name -> topicsOf(name).stream().anyMatch(isWantedTopic))
+                .limit(MAX_SCANNED_GROUPS)
+                .toList();
+        for (var name : names)
+            if (System.nanoTime() - deadlineNs < 0)
+                ifAnswered(() -> GroupOffsets.scan(kafka, name)).ifPresent(found -> byName.put(name, found));
     }
 
     /// The topics and views in which a group is known to have offsets.

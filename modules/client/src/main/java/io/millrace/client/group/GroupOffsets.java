@@ -72,6 +72,14 @@ public record GroupOffsets(
         return offsets;
     }
 
+    /// The offsets of a consumer group, from [CoordinatorRequests#scanned].
+    public static GroupOffsets scan(RequestSender kafka, String group) throws IOException, InterruptedException {
+        var offsets = new GroupOffsets(group, false, new TreeMap<>(PartitionOffsets.ORDER), new HashMap<>());
+        for (var topic : new CoordinatorRequests(group).scanned(kafka).entrySet())
+            topic.getValue().forEach((index, each) -> offsets.add(topic.getKey(), index, each, Optional.empty()));
+        return offsets;
+    }
+
     private void add(String topic, int index, Committed offset, Optional<Long> lag) {
         var partition = new TopicPartition(topic, index);
         var epoch = Optional.of(offset.leaderEpoch()).filter(known -> known >= 0);

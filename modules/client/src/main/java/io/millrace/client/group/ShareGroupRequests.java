@@ -8,6 +8,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.EmptyRange;
 import io.millrace.wire.DeletedUnreadField;
 import io.millrace.wire.ShareCapacityField;
 import java.io.IOException;
@@ -45,7 +46,7 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
 
         /// Those that the group has not gone past yet. A share group may have finished some of the offsets.
         public long deletedAhead(long logStart, long highWatermark) {
-            long ahead = logStart - offset.offset();
+            long ahead = logStart - offset.firstUnread();
             return Math.max(
                     0,
                     lag.map(unfinished -> Math.min(ahead, unfinished - (highWatermark - logStart)))
@@ -107,7 +108,8 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
                                         partition.startOffset(),
                                         "",
                                         partition.leaderEpoch(),
-                                        DeletedUnreadField.read(partition).orElse(null)),
+                                        DeletedUnreadField.read(partition).orElse(null),
+                                        EmptyRange.NONE),
                                 lag));
             }
             if (!partitions.isEmpty()) progress.put(topic.topicName(), partitions);

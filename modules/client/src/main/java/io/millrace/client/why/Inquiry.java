@@ -28,6 +28,7 @@ import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.metadata.activity.ConditionsCodec;
 import io.millrace.model.ConsumerLag;
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.Conditions;
@@ -66,7 +67,7 @@ public final class Inquiry {
     /// After this time, the remaining topics of a group are left out.
     private static final Duration MAX_TIME = Duration.ofSeconds(20);
 
-    /// A lag up to this may consist of transaction markers alone, so the records are read.
+    /// A lag up to this may be markers, so the records are read: coordinators scan only from committed offsets.
     private static final int MAX_MARKER_LAG = 2;
 
     private static final String UNKNOWN_STATUS = "cannot be examined on this node";
@@ -261,7 +262,7 @@ public final class Inquiry {
                         "millrace queue describe " + Phrases.argument(group)));
         } else {
             coordinator
-                    .committed(kafka, Map.of(), false)
+                    .scanned(kafka)
                     .forEach((topic, offsets) ->
                             offsets.forEach((partition, offset) -> progress.computeIfAbsent(topic, _ -> new TreeMap<>())
                                     .put(partition, new Progress(offset, Optional.empty()))));
@@ -308,7 +309,10 @@ public final class Inquiry {
                                 .formatted(topic));
             long position =
                     Math.max(start, known.map(found -> found.offset().offset()).orElse(first));
-            long lag = ConsumerLag.ofUnfinished(known.flatMap(Progress::lag).orElse(end - position), start, end);
+            var empty = known.map(found -> found.offset().empty()).orElse(EmptyRange.NONE);
+            position = empty.skip(position);
+            long unread = known.flatMap(Progress::lag).orElse(empty.countOthers(position, end));
+            long lag = ConsumerLag.ofUnfinished(unread, start, end);
             if (lag > 0 && lag <= MAX_MARKER_LAG && hasOnlyMarkers(probe, partition, position, end)) lag = 0;
             // a group that is beyond an open transaction reads uncommitted records
             if (position > stableEnds.getOrDefault(partition, end)) stableEnds.remove(partition);
@@ -358,7 +362,7 @@ public final class Inquiry {
             long start = starts.getOrDefault(each.getKey(), 0L);
             long ahead = each.getValue().deletedAhead(start, ends.getOrDefault(each.getKey(), start));
             records += stored.passed() + ahead;
-            long position = each.getValue().offset().offset();
+            long position = each.getValue().offset().firstUnread();
             // the group may not have noticed the last deletion yet
             var deleted = ahead > 0 && starts.containsKey(each.getKey()) && stored.isOutdatedBy(start, position)
                     ? stored.withLogStart(start, position, probe.deletedOnRequest(each.getKey()), nowMs)

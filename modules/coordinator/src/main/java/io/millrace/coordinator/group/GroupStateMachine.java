@@ -148,6 +148,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case Delete delete -> OffsetDeletionRules.decide(groups.get(delete.group()), delete);
             case TopicDeleted deleted -> OffsetDeletionRules.decide(groups.values(), deleted);
             case GroupCommand.LogStartsSeen seen -> DeletedUnreadRules.decide(groups.get(seen.group()), seen);
+            case GroupCommand.EmptyRangeFound found -> DeletedUnreadRules.decide(groups.get(found.group()), found);
             case RefreshMetadata _ -> GroupLoadRules.refreshAll(groups.values(), context(nowMs));
             case Loaded(var cluster) -> GroupLoadRules.decide(groups.values(), new Context(cluster, config, nowMs));
             case MetadataChanged changed ->

@@ -12,6 +12,7 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
+import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -131,7 +132,7 @@ public final class ConsumerRetention {
                                 CHANNEL,
                                 ApiKeys.LIST_GROUPS,
                                 LIST_GROUPS,
-                                GroupPositionsField.newRequest(queries),
+                                PrivateTag.SKIPS_HIDDEN.add(GroupPositionsField.newRequest(queries)),
                                 TIMEOUT)
                         .map(outcome -> answer(node, outcome, queries.size())))
                 .toList();

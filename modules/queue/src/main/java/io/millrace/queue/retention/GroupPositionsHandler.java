@@ -5,6 +5,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.PositionsFound;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.retention.GroupPosition;
@@ -15,6 +16,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SequentialHandler;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.PrivateTag;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,10 +71,22 @@ public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequest
         } catch (IllegalArgumentException _) {
             return refused(context, Errors.INVALID_REQUEST);
         }
+        boolean skipsHidden = PrivateTag.SKIPS_HIDDEN.isIn(request);
         return coordinators
-                .findPositions(context.shard(), queries)
+                .findPositions(context.shard(), skipsHidden ? skippingHidden(context.image(), queries) : queries)
                 .flatMap(responses -> positions(context.shard(), queries, responses))
                 .map(GroupPositionsField::newResponse);
+    }
+
+    /// A member may not have fetched the offsets that have nothing to read yet. Only in a view does it go on after
+    /// their deletion: in a topic it would reset its position, and could skip records.
+    private static List<PositionQuery> skippingHidden(ClusterImage image, List<PositionQuery> queries) {
+        return queries.stream()
+                .map(query -> {
+                    var id = query.topic().topicId();
+                    return new PositionQuery(query.topic(), query.group(), !image.sourceId(id).equals(id));
+                })
+                .toList();
     }
 
     private static Promise<ListGroupsResponseData> refused(RequestContext context, Errors code) {

@@ -119,6 +119,11 @@ public final class FilteredRead {
         return nextOffset;
     }
 
+    /// Goes on at the start of the log, if the next offsets are deleted.
+    void skipDeleted(long logStart) {
+        if (nextOffset >= 0) nextOffset = Math.max(nextOffset, logStart);
+    }
+
     /// The size of the records that match.
     public int sizeBytes() {
         return file == null ? collectedBytes : file.remainingBytes();

@@ -50,6 +50,14 @@ public final class PartitionViews implements PartitionExtension {
     }
 
     /// A consumer reads through a filter. From now on, the leader selects records for it when it checks batches.
+    ///
+    /// `retention.consumers` deletes hidden records that the consumer may not have fetched, so that is no error.
+    public void onConsumerRead(FilteredRead read) {
+        if (!host.config().consumers().isEmpty()) read.skipDeleted(partition.logStartOffset());
+        onRead(read);
+    }
+
+    /// The same for any reader, which has to deal with deleted records itself.
     public void onRead(FilteredRead read) {
         if (partition.isLeader())
             selections.onRead(read.filter(), context.clock().monotonicNs());

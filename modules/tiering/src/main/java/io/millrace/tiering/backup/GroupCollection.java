@@ -7,6 +7,8 @@ import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.tiering.cut.CommitSet;
+import io.millrace.wire.EmptyRangeField;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -141,7 +143,7 @@ final class GroupCollection {
     }
 
     private Task<?> fetchCommittedOffsets(int node, List<String> names) {
-        var request = new OffsetFetchRequestData();
+        var request = PrivateTag.DELETED_UNREAD.add(new OffsetFetchRequestData());
         for (var name : names)
             request.groups().add(new OffsetFetchRequestGroup().setGroupId(name).setTopics(null));
         return cluster.ask(node, OFFSET_FETCH_VERSION, request, OffsetFetchResponseData.class)
@@ -155,8 +157,8 @@ final class GroupCollection {
             for (var partition : topic.partitions()) {
                 if (partition.committedOffset() < 0) continue;
                 var id = new PartitionId(topic.topicId(), partition.partitionIndex());
-                offsets.add(new GroupOffsets.Entry(
-                        id, partition.committedOffset(), Objects.requireNonNullElse(partition.metadata(), "")));
+                long offset = EmptyRangeField.read(partition).resumeOffset(partition.committedOffset());
+                offsets.add(new GroupOffsets.Entry(id, offset, Objects.requireNonNullElse(partition.metadata(), "")));
             }
         }
         answered.add(group.groupId());

@@ -52,9 +52,12 @@ public final class CopiedOffsetRules {
             var keptMetadata = RecordSizeLimits.fits(metadata) ? metadata : "";
             int epoch = copy.leaderEpoch() == CommittedOffset.RESTORED ? -1 : CommittedOffset.COPIED;
             var offset = new CommittedOffset(copy.offset(), epoch, keptMetadata, nowMs, -1, copy.topicId());
+            var stored = group == null ? null : group.offsets().committed(copy.topic(), copy.partition());
+            // a mirror keeps its records at their offsets
+            if (stored != null && copy.leaderEpoch() == CommittedOffset.COPIED && stored.mayBelongTo(copy.topicId()))
+                offset = offset.with(stored.empty().afterCommit(stored.offset(), copy.offset()));
             boolean isKept = group != null && hasOwnOffset(group, copy) && !replacesOwn(group, copy);
-            if (!isKept
-                    && (group == null || !isCurrent(group.offsets().committed(copy.topic(), copy.partition()), offset)))
+            if (!isKept && !isCurrent(stored, offset))
                 records.add(new OffsetCommitted(commit.group(), copy.topic(), copy.partition(), offset));
             codes.add(new PartitionCode(copy.topic(), copy.partition(), isKept ? KEPT : Errors.NONE));
         }

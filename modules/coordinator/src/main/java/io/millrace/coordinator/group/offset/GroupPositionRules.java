@@ -1,5 +1,6 @@
 package io.millrace.coordinator.group.offset;
 
+import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCommand.FindPositions;
@@ -33,7 +34,7 @@ public final class GroupPositionRules {
         var ofAllGroups = new HashMap<String, Search>();
         var ofAllShareGroups = new HashMap<Uuid, Search>();
         for (var query : find.queries()) {
-            var search = new Search(query.topic());
+            var search = new Search(query.topic(), query.skipsEmptyRange());
             searches.add(search);
             if (query.group() == null) {
                 ofAllGroups.put(query.topic().topic(), search);
@@ -69,10 +70,13 @@ public final class GroupPositionRules {
 
     /// Collects the groups that consume one topic. Their order has no influence on the result.
     private record Search(
-            TopicPartitions topic, Map<Integer, GroupPosition> slowest, Map<String, Set<Integer>> shareGroups) {
+            TopicPartitions topic,
+            boolean skipsEmptyRange,
+            Map<Integer, GroupPosition> slowest,
+            Map<String, Set<Integer>> shareGroups) {
 
-        private Search(TopicPartitions topic) {
-            this(topic, new TreeMap<>(), new TreeMap<>());
+        private Search(TopicPartitions topic, boolean skipsEmptyRange) {
+            this(topic, skipsEmptyRange, new TreeMap<>(), new TreeMap<>());
         }
 
         private void add(Group group) {
@@ -86,10 +90,14 @@ public final class GroupPositionRules {
             for (int partition : topic.partitions()) {
                 var offset = offsets.get(partition);
                 long next = offset != null && offset.mayBelongTo(topic.topicId())
-                        ? offset.offset()
+                        ? position(offset)
                         : GroupPosition.NOTHING_CONSUMED;
                 add(partition, group.id(), next);
             }
+        }
+
+        private long position(CommittedOffset offset) {
+            return skipsEmptyRange ? offset.empty().skip(offset.offset()) : offset.offset();
         }
 
         private void addShareGroup(ShareGroup group) {

@@ -155,8 +155,10 @@ public final class OffsetCommitRules {
                 offsetToCommit.metadata() == null ? "" : offsetToCommit.metadata(),
                 nowMs,
                 commit.retentionMs() < 0 ? -1 : nowMs + commit.retentionMs(),
-                offsetToCommit.topicId(),
-                DeletedUnreadRules.afterCommit(group, offsetToCommit, commit.isReset()));
+                offsetToCommit.topicId());
+        var stored =
+                group == null ? null : group.offsets().committed(offsetToCommit.topic(), offsetToCommit.partition());
+        offset = DeletedUnreadRules.afterCommit(stored, offset, commit.isReset());
         var committed = new OffsetCommitted(commit.group(), offsetToCommit.topic(), offsetToCommit.partition(), offset);
         return commit.producer() == null ? committed : new OffsetPending(committed, commit.producer());
     }

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.state;
 
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import org.apache.kafka.common.Uuid;
 
 /// A committed offset of a group for one partition.
@@ -18,7 +19,8 @@ public record CommittedOffset(
         long commitTimeMs,
         long expireTimeMs,
         Uuid topicId,
-        DeletedUnread deleted) {
+        DeletedUnread deleted,
+        EmptyRange empty) {
 
     /// In place of the leader epoch: a link has copied the offset from another cluster. It never replaces an
     /// offset that was committed here. Clients neither send nor see this value.
@@ -37,17 +39,26 @@ public record CommittedOffset(
     /// Of a group that has lost no records.
     public CommittedOffset(
             long offset, int leaderEpoch, String metadata, long commitTimeMs, long expireTimeMs, Uuid topicId) {
-        this(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, DeletedUnread.NONE);
+        this(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, DeletedUnread.NONE, EmptyRange.NONE);
     }
 
     public CommittedOffset with(DeletedUnread count) {
-        return new CommittedOffset(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, count);
+        return new CommittedOffset(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, count, empty);
+    }
+
+    public CommittedOffset with(EmptyRange range) {
+        return new CommittedOffset(offset, leaderEpoch, metadata, commitTimeMs, expireTimeMs, topicId, deleted, range);
+    }
+
+    /// See [EmptyRange#firstUnread].
+    public long firstUnread() {
+        return empty.firstUnread(offset);
     }
 
     /// The same offset, committed at another time. An expiration time keeps its distance.
     public CommittedOffset committedAt(long timeMs) {
         long newExpireTimeMs = expireTimeMs < 0 ? expireTimeMs : Math.max(0, expireTimeMs + timeMs - commitTimeMs);
-        return new CommittedOffset(offset, leaderEpoch, metadata, timeMs, newExpireTimeMs, topicId, deleted);
+        return new CommittedOffset(offset, leaderEpoch, metadata, timeMs, newExpireTimeMs, topicId, deleted, empty);
     }
 
     /// Whether this can be an offset of topic `id`: true unless both ids are known and differ.

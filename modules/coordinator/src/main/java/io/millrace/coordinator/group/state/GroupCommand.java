@@ -2,7 +2,9 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
+import io.millrace.model.EmptyRange;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ public sealed interface GroupCommand
                 GroupCommand.Delete,
                 GroupCommand.TopicDeleted,
                 GroupCommand.LogStartsSeen,
+                GroupCommand.EmptyRangeFound,
                 GroupCommand.Loaded,
                 GroupCommand.RefreshMetadata,
                 GroupCommand.MetadataChanged,
@@ -198,7 +201,13 @@ public sealed interface GroupCommand
     record FindPositions(long token, List<PositionQuery> queries) implements GroupCommand {}
 
     /// @param group null for the slowest of all groups that consume the topic; at most one such query for each topic
-    record PositionQuery(TopicPartitions topic, @Nullable String group) {}
+    /// @param skipsEmptyRange whether the [EmptyRange] at a committed offset counts as consumed
+    record PositionQuery(TopicPartitions topic, @Nullable String group, boolean skipsEmptyRange) {
+
+        public PositionQuery(TopicPartitions topic, @Nullable String group) {
+            this(topic, group, false);
+        }
+    }
 
     /// OffsetDelete. Answered by [GroupResponse.OffsetsDeleted].
     record DeleteOffsets(long token, String group, List<TopicPartitions> topics) implements GroupCommand {}
@@ -236,6 +245,13 @@ public sealed interface GroupCommand
 
     /// @param deletedOnRequest the offsets that are known to be deleted by DeleteRecords
     record LogStart(String topic, int partition, long offset, OffsetRange deletedOnRequest) {}
+
+    /// A scan has found nothing to read ahead of a group's offset. Answered by [GroupResponse.Done].
+    ///
+    /// @param committed the offset for which the scan has begun
+    record EmptyRangeFound(
+            long token, String group, String topic, PartitionId partition, long committed, EmptyRange range)
+            implements GroupCommand {}
 
     /// The log has been replayed: starts timers. It writes no durable records, so it can run before the log is
     /// writable.

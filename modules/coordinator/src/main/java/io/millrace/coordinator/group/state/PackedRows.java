@@ -7,14 +7,14 @@ import java.util.Arrays;
 final class PackedRows {
 
     private static final int WIDTH_BITS = 4;
-    private static final int MAX_COLUMNS = Integer.SIZE / WIDTH_BITS;
+    private static final int MAX_COLUMNS = Long.SIZE / WIDTH_BITS;
     private static final int GROWTH_DIVISOR = 8;
     private static final int EMPTY_BYTES = 48;
 
     private byte[] bytes = {};
 
     /// The width of each column in bytes, [#WIDTH_BITS] bits each.
-    private int widths;
+    private long widths;
 
     private int rowBytes;
     private int size;
@@ -71,7 +71,7 @@ final class PackedRows {
 
     private void widen(int column, int width) {
         int added = width - width(widths, column);
-        int newWidths = widths + (added << (column * WIDTH_BITS));
+        long newWidths = widths + ((long) added << (column * WIDTH_BITS));
         var wider = new byte[size * (rowBytes + added)];
         for (int row = 0; row < size; row++)
             for (int each = 0; each < MAX_COLUMNS; each++)
@@ -81,7 +81,7 @@ final class PackedRows {
         rowBytes += added;
     }
 
-    private static void write(byte[] bytes, int widths, int rowPosition, int column, long value) {
+    private static void write(byte[] bytes, long widths, int rowPosition, int column, long value) {
         int width = width(widths, column);
         if (width == 0) return;
         int last = rowPosition + start(widths, column) + width - 1;
@@ -94,11 +94,11 @@ final class PackedRows {
         return bitsWithoutSign / Byte.SIZE + 1;
     }
 
-    private static int width(int widths, int column) {
-        return (widths >>> (column * WIDTH_BITS)) & ((1 << WIDTH_BITS) - 1);
+    private static int width(long widths, int column) {
+        return (int) (widths >>> (column * WIDTH_BITS)) & ((1 << WIDTH_BITS) - 1);
     }
 
-    private static int start(int widths, int column) {
+    private static int start(long widths, int column) {
         int start = 0;
         for (int before = 0; before < column; before++) start += width(widths, before);
         return start;

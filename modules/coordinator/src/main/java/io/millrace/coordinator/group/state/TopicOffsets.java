@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.state;
 
 import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +20,9 @@ final class TopicOffsets {
     private static final int EXPIRE_TIME = 4;
     private static final int ID_HIGH = 5;
     private static final int ID_LOW = 6;
+    private static final int EMPTY_FIRST = 7;
+    private static final int EMPTY_END = 8;
+    private static final int OFFSET_DELETED = 9;
 
     /// This object with its entry in a map.
     private static final int EMPTY_BYTES = 104;
@@ -64,6 +68,9 @@ final class TopicOffsets {
         rows.set(row, EXPIRE_TIME, offset.expireTimeMs() + 1);
         rows.set(row, ID_HIGH, offset.topicId().getMostSignificantBits() - baseIdHigh);
         rows.set(row, ID_LOW, offset.topicId().getLeastSignificantBits() - baseIdLow);
+        rows.set(row, EMPTY_FIRST, offset.empty().first());
+        rows.set(row, EMPTY_END, offset.empty().end());
+        rows.set(row, OFFSET_DELETED, offset.empty().isOffsetDeleted() ? 1 : 0);
         setMetadata(partition, offset.metadata());
         setDeleted(partition, offset.deleted());
     }
@@ -111,7 +118,8 @@ final class TopicOffsets {
                 rows.get(row, COMMIT_TIME) + baseTimeMs,
                 rows.get(row, EXPIRE_TIME) - 1,
                 new Uuid(rows.get(row, ID_HIGH) + baseIdHigh, rows.get(row, ID_LOW) + baseIdLow),
-                deleted == null ? DeletedUnread.NONE : deleted.getOrDefault(partition, DeletedUnread.NONE));
+                deleted == null ? DeletedUnread.NONE : deleted.getOrDefault(partition, DeletedUnread.NONE),
+                new EmptyRange(rows.get(row, EMPTY_FIRST), rows.get(row, EMPTY_END), rows.get(row, OFFSET_DELETED) > 0));
     }
 
     private void setDeleted(int partition, DeletedUnread count) {

@@ -2,6 +2,8 @@ package io.millrace.coordinator.group.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.model.DeletedUnread;
+import io.millrace.model.EmptyRange;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -37,13 +39,15 @@ class TopicOffsetsTest {
 
     private static CommittedOffset draw(SplittableRandom random, int bits) {
         long[] values =
-                random.longs(6).map(value -> value >> (Long.SIZE - bits)).toArray();
+                random.longs(8).map(value -> value >> (Long.SIZE - bits)).toArray();
         return new CommittedOffset(
                 values[0],
                 (int) values[1],
                 "m".repeat(random.nextInt(3)),
                 values[2],
                 values[3],
-                new Uuid(values[4], values[5]));
+                new Uuid(values[4], values[5]),
+                DeletedUnread.NONE,
+                new EmptyRange(values[6], values[7], random.nextBoolean()));
     }
 }

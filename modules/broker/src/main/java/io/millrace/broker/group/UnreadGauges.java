@@ -6,10 +6,17 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How near a group is to losing records of one partition, and how many it has lost. Both are mostly 0, so a gauge
-/// exists only from its first other value on. Used on the loop that coordinates the group.
-final class RetentionGauges {
+/// What a group has yet to read in one partition, how near it is to losing records, and how many it has lost. These
+/// figures mostly equal the lag or are 0, so a gauge exists only from its first other value on. Used on the loop that
+/// coordinates the group.
+final class UnreadGauges {
     private enum Figure {
+        RECORDS(
+                "millrace_group_unread_records",
+                "A group's lag from the first record that it would get; missing while that equals the lag."),
+        SECONDS(
+                "millrace_group_unread_seconds",
+                "How long the next record of a group has been in the log; missing while that equals the lag."),
         DELETED(
                 "millrace_group_deleted_unread_records",
                 "Records that were deleted before a group had committed them."),
@@ -30,9 +37,17 @@ final class RetentionGauges {
     private final PartitionLag.Key key;
     private final Map<Figure, AtomicLong> values = new EnumMap<>(Figure.class);
 
-    RetentionGauges(Metrics metrics, PartitionLag.Key key) {
+    UnreadGauges(Metrics metrics, PartitionLag.Key key) {
         this.metrics = metrics;
         this.key = key;
+    }
+
+    void setRecords(long unread, long lag) {
+        set(Figure.RECORDS, unread, lag);
+    }
+
+    void setSeconds(long unread, long lag) {
+        set(Figure.SECONDS, unread, lag);
     }
 
     void setDeleted(long records) {
@@ -41,7 +56,7 @@ final class RetentionGauges {
 
     /// Takes all records of the log to be of the same size.
     ///
-    /// @param ageMs of the first uncommitted record, or a lower bound
+    /// @param ageMs of the first unread record, or a lower bound
     void setUsage(PartitionLag.Measurement lag, long ageMs, LogConfig config) {
         if (lag.records() == 0 || !config.deletesOldSegments()) {
             set(Figure.USED, 0);
@@ -61,10 +76,14 @@ final class RetentionGauges {
     }
 
     private void set(Figure figure, long value) {
+        set(figure, value, 0);
+    }
+
+    private void set(Figure figure, long value, long usual) {
         var gauge = values.get(figure);
         if (gauge != null) {
             gauge.set(value);
-        } else if (value != 0) {
+        } else if (value != usual) {
             var added = new AtomicLong(value);
             values.put(figure, added);
             metrics.gauge(figure.metric, figure.help, added::get, key.labels());
