@@ -153,6 +153,7 @@ final class Dormancy {
         if (!partition.maintenance().finish(directory.scrubber())) return null;
         var summary = partition.log().idle().summarize(partition.tiers().isTiered());
         slot.deletedOnRequest = partition.deletedOnRequest();
+        slot.consumedNs = partition.reader().consumedNs;
         var replica = new DormantReplica(
                 slot,
                 new DormantLog(directory, summary, true),

@@ -256,4 +256,8 @@ public final class DormantReplica implements Replica {
     public String toString() {
         return slot.toString();
     }
+
+    long nowNs() {
+        return replication.clock().monotonicNs();
+    }
 }

@@ -77,7 +77,7 @@ public final class Partition implements Replica {
         this.tiers = new PartitionTiers(this, log, replication);
         this.mirror = new MirrorLog(this, log, replication);
         this.maintenance = new PartitionMaintenance(this, log, replication);
-        this.partitionReader = new PartitionReader(this, log, new CorruptionDetector(this, log, replication));
+        this.partitionReader = new PartitionReader(this, log, replication);
         this.commitProgress = new CommitProgress(this, log, role, replication);
         this.fetchWaiters = commitProgress.fetchWaiters();
         this.deletions = new RecordDeletions(this, log, replication);

@@ -289,6 +289,7 @@ final class PartitionLifecycle {
         slot.metrics.registerSize(slot.id.index(), partition.metrics()::sizeBytes);
         slot.earlierRecords = null;
         partition.deletions().onRequest = slot.deletedOnRequest;
+        partition.reader().consumedNs = slot.consumedNs;
 
         if (slot.clearFailure()) LOG.info("partition {} is open again", partition);
         on(slot, new ReplicaState.Opened(partition));

@@ -34,16 +34,23 @@ public final class PartitionReader {
     private static final ReadResult.Refused RETRY_ELSEWHERE =
             new ReadResult.Refused(Errors.KAFKA_STORAGE_ERROR, -1, -1);
 
+    static final long NEVER_CONSUMED = Long.MIN_VALUE;
+
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
     private final Partition partition;
     private final Log log;
     private final CorruptionDetector corruptionDetector;
+    private final ShardReplication replication;
 
-    PartitionReader(Partition partition, Log log, CorruptionDetector corruptionDetector) {
+    /// When a consumer last got records. The [PartitionSlot] keeps it while the replica is dormant.
+    long consumedNs = NEVER_CONSUMED;
+
+    PartitionReader(Partition partition, Log log, ShardReplication replication) {
         this.partition = partition;
         this.log = log;
-        this.corruptionDetector = corruptionDetector;
+        this.corruptionDetector = new CorruptionDetector(partition, log, replication);
+        this.replication = replication;
     }
 
     /// See [Partition#read].
@@ -162,6 +169,14 @@ public final class PartitionReader {
                 null);
     }
 
+    long unreadNs() {
+        return unreadNs(consumedNs, replication.clock().monotonicNs());
+    }
+
+    static long unreadNs(long consumedNs, long nowNs) {
+        return consumedNs == NEVER_CONSUMED ? Long.MAX_VALUE : nowNs - consumedNs;
+    }
+
     /// The leader epoch of the record at `offset`, -1 if it is unknown.
     public int epochOf(long offset) {
         return log.epochs().epochOf(offset);
@@ -251,6 +266,7 @@ public final class PartitionReader {
     }
 
     private ReadResult records(ReadContext reader, @Nullable LogSlice slice, long highWatermark) {
+        if (slice != null && reader instanceof ReadContext.Consumer) consumedNs = replication.clock().monotonicNs();
         long lastStableOffset =
                 highWatermark == UNKNOWN_HIGH_WATERMARK ? UNKNOWN_HIGH_WATERMARK : partition.lastStableOffset();
         List<AbortedTransaction> aborted = null;

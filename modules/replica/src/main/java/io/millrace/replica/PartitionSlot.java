@@ -41,6 +41,9 @@ final class PartitionSlot {
     /// The [Replica#deletedOnRequest] from when it last went dormant.
     OffsetRange deletedOnRequest = OffsetRange.EMPTY;
 
+    /// The same for [PartitionReader#consumedNs].
+    long consumedNs = PartitionReader.NEVER_CONSUMED;
+
     private @Nullable List<Promise<Boolean>> loadWaiters;
 
     /// Where the log ended when it last failed; -1 if it has not.

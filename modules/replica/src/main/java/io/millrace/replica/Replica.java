@@ -52,6 +52,14 @@ public sealed interface Replica permits Partition, DormantReplica {
         };
     }
 
+    /// The time since a consumer last got records from this replica; `Long.MAX_VALUE` if none has.
+    default long unreadNs() {
+        return switch (this) {
+            case Partition partition -> partition.reader().unreadNs();
+            case DormantReplica dormant -> PartitionReader.unreadNs(dormant.slot().consumedNs, dormant.nowNs());
+        };
+    }
+
     /// The last stable offset: the first record of the earliest transaction that is open or whose marker is not
     /// committed; without any, the high watermark. Goes back only when the log is truncated.
     long lastStableOffset();

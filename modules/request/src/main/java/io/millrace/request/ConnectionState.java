@@ -39,6 +39,7 @@ public final class ConnectionState {
     private @Nullable Access access;
     private boolean isNode;
     private final Set<TopicPartition> stalePositions = new HashSet<>();
+    private final KnownPositions positions = new KnownPositions();
     private final ConnectedClient client = new ConnectedClient();
 
     /// The state attached to `connection`; created at the first call.
@@ -152,6 +153,11 @@ public final class ConnectionState {
     /// The partitions that the client has fetched at a position in a deleted topic.
     public Set<TopicPartition> stalePositions() {
         return stalePositions;
+    }
+
+    /// Where the groups of this connection are.
+    public KnownPositions positions() {
+        return positions;
     }
 
     /// What is recorded about the client.

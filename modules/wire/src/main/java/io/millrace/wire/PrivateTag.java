@@ -39,6 +39,9 @@ public enum PrivateTag {
     OFFSET_LOOKUPS(20_150),
     DELETED_ON_REQUEST(20_096),
 
+    /// Asks each replica, also a follower, for the nanoseconds since a consumer last got records from it: an i64.
+    UNREAD_TIME(20_131),
+
     // Metadata
     REDRIVE_CHECK(20_002),
     REDRIVE_ADDRESSEES(20_012),

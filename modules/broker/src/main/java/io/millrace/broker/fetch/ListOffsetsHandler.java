@@ -9,12 +9,14 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.TimeResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ColdReads;
+import io.millrace.request.ConnectionState;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import io.millrace.request.TimeSearch;
 import io.millrace.wire.DeletedOnRequestField;
 import io.millrace.wire.PrivateTag;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,7 +61,9 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     ///
     /// @param isReadCommitted isolation level READ_COMMITTED
     /// @param wantsDeletions  asks for the [DeletedOnRequestField]
-    private record PartitionRequest(ListOffsetsPartition partition, boolean isReadCommitted, boolean wantsDeletions) {
+    /// @param wantsUnreadTime asks for [PrivateTag#UNREAD_TIME] instead of an offset
+    private record PartitionRequest(
+            ListOffsetsPartition partition, boolean isReadCommitted, boolean wantsDeletions, boolean wantsUnreadTime) {
 
         int index() {
             return partition.partitionIndex();
@@ -75,6 +79,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     public Promise<ListOffsetsResponseData> handle(RequestContext context, ListOffsetsRequestData request) {
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
         boolean wantsDeletions = PrivateTag.DELETED_ON_REQUEST.isIn(request);
+        boolean wantsUnreadTime =
+                PrivateTag.UNREAD_TIME.isIn(request) && ConnectionState.isNode(context.connection());
         var counts = countPartitions(request);
         var topics = new ArrayList<Promise<ListOffsetsTopicResponse>>();
         for (var topic : request.topics()) {
@@ -86,7 +92,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                             : response(
                                     context,
                                     topic.name(),
-                                    new PartitionRequest(partition, isReadCommitted, wantsDeletions)))
+                                    new PartitionRequest(partition, isReadCommitted, wantsDeletions, wantsUnreadTime)))
                     .toList();
             topics.add(Promise.allOf(partitions)
                     .map(all ->
@@ -141,6 +147,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     private static Optional<ListOffsetsPartitionResponse> knownResponse(
             RequestContext context, Replica partition, PartitionRequest requested) {
         int index = requested.index();
+        if (requested.wantsUnreadTime()) return Optional.of(unreadTime(partition, index));
         var error = partition.checkLeaderEpoch(requested.partition().currentLeaderEpoch());
         if (error != Errors.NONE) return Optional.of(errorResponse(context, index, error));
 
@@ -188,6 +195,11 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     private static ListOffsetsPartitionResponse earliest(Replica partition, PartitionRequest requested) {
         var start = offsetResponse(partition, requested.index(), partition.logStartOffset());
         return requested.wantsDeletions() ? DeletedOnRequestField.with(partition.deletedOnRequest(), start) : start;
+    }
+
+    private static ListOffsetsPartitionResponse unreadTime(Replica replica, int index) {
+        var time = ByteBuffer.allocate(Long.BYTES).putLong(replica.unreadNs());
+        return PrivateTag.UNREAD_TIME.add(time.array(), emptyResponse(index));
     }
 
     /// The last offset in the object store (KIP-1005).

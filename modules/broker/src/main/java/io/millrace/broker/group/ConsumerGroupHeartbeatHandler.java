@@ -56,6 +56,8 @@ public final class ConsumerGroupHeartbeatHandler
                 request.subscribedTopicRegex(),
                 request.serverAssignor(),
                 ownedPartitions(request.topicPartitions()));
+        if (request.memberEpoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH)
+            context.connectionState().positions().onStart(context.image());
         return groups.submit(
                         context.shard(),
                         request.groupId(),

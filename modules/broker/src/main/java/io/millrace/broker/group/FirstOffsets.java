@@ -8,6 +8,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.request.KnownPositions;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the consumer groups that `retention.consumers` names begin at the first record of a partition, and
-/// also the groups that were reading a deleted topic of the same name.
+/// also the groups that had members or offsets in a deleted topic of the same name.
 ///
 /// A client without a valid offset goes where its `auto.offset.reset` says, by default to the end. It then commits
 /// that offset, and the records before it would be deleted as consumed. So the client gets the first offset
@@ -36,9 +37,14 @@ final class FirstOffsets {
     /// cannot be found, the response gets an error after which all clients ask again.
     Promise<OffsetFetchResponseGroup> fillIn(RequestContext context, OffsetFetchResponseGroup response) {
         if (response.errorCode() != Errors.NONE.code()) return Promise.completed(response);
-        var kept = keptPartitions(context.image(), response);
+        var image = context.image();
+        var kept = keptPartitions(image, context.connectionState().positions(), response);
         if (kept.isEmpty()) return Promise.completed(response);
-        return starts.find(context.shard(), kept.keySet()).map(found -> {
+        // a restore may end during the look-up, and its first record is not where the group was
+        var open = kept.keySet().stream()
+                .filter(id -> !ReservedTopics.contains(image, image.sourceId(id.topicId())))
+                .toList();
+        return starts.find(context.shard(), open).map(found -> {
             boolean isKnown = true;
             for (var entry : kept.entrySet())
                 for (var partition : entry.getValue()) isKnown &= raise(partition, found.get(entry.getKey()));
@@ -58,13 +64,14 @@ final class FirstOffsets {
 
     /// The partitions of the response whose records are kept for its group. A request may name a partition twice.
     private static Map<PartitionId, List<OffsetFetchResponsePartitions>> keptPartitions(
-            ClusterImage image, OffsetFetchResponseGroup response) {
+            ClusterImage image, KnownPositions positions, OffsetFetchResponseGroup response) {
         var kept = new LinkedHashMap<PartitionId, List<OffsetFetchResponsePartitions>>();
         for (var fetched : response.topics()) {
             var topic = image.readableTopic(fetched.topicId())
                     .or(() -> image.readableTopic(fetched.name()))
                     .orElse(null);
             if (topic == null || !appliesTo(response.groupId(), topic, image)) continue;
+            if (positions.hasStartedAfter(topic.id()) && hadNoOffsets(response.groupId(), topic, image)) continue;
             for (var partition : fetched.partitions()) {
                 int index = partition.partitionIndex();
                 if (partition.errorCode() == Errors.NONE.code()
@@ -85,10 +92,18 @@ final class FirstOffsets {
         var id = image.sourceId(topic.id());
         return image.topic(id)
                 .flatMap(source -> UndoImage.lastDeletion(image, source.name()))
-                .filter(deletion -> deletion.saved().readers().contains(group))
+                .filter(deletion -> deletion.saved().wasReadBy(group))
                 .filter(deletion ->
                         ReservedTopics.isRestored(id) ? ReservedTopics.contains(image, id) : deletion.isRecent(image))
                 .isPresent();
+    }
+
+    /// The position of such a group has ended with the members that were running, unless records are kept for it.
+    private static boolean hadNoOffsets(String group, Topic topic, ClusterImage image) {
+        return !isKeptFor(group, topic, image)
+                && UndoImage.predecessorWithReaders(image, topic)
+                        .filter(deletion -> deletion.saved().hadNoOffsets(group))
+                        .isPresent();
     }
 
     /// @param topic may be a view

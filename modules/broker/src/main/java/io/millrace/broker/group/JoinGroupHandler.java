@@ -48,6 +48,7 @@ public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData, 
     @Override
     public Promise<JoinGroupResponseData> handle(RequestContext context, JoinGroupRequestData request) {
         int version = context.version();
+        if (request.memberId().isEmpty()) context.connectionState().positions().onStart(context.image());
         var member = new MemberRef(request.memberId(), request.groupInstanceId());
         var client = new Client(context.clientId(), context.clientHost());
         var options = options(request, version);

@@ -45,8 +45,14 @@ final class OffsetCommitEntries {
 
     /// Whether an offset gets its result at once instead of being added; see [StaleCommits#resultOf].
     boolean dropIfStale(
-            Optional<Topic> topic, int lastPartition, long offset, int leaderEpoch, ErrorCodeSetter setter) {
-        var result = topic.isEmpty() ? null : stale.resultOf(topic.get(), lastPartition, offset, leaderEpoch);
+            Optional<Topic> topic,
+            int partition,
+            int lastPartition,
+            long offset,
+            int leaderEpoch,
+            ErrorCodeSetter setter) {
+        var result =
+                topic.isEmpty() ? null : stale.resultOf(topic.get(), partition, lastPartition, offset, leaderEpoch);
         if (result != null) setter.set(result.code());
         return result != null;
     }

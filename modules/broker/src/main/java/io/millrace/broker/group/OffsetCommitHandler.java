@@ -34,7 +34,9 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
     @Override
     public Promise<OffsetCommitResponseData> handle(RequestContext context, OffsetCommitRequestData request) {
         var response = new OffsetCommitResponseData();
-        var stale = new StaleCommits(context.image(), request.groupId(), request.generationIdOrMemberEpoch(), false);
+        var positions = context.connectionState().positions();
+        var stale = new StaleCommits(
+                context.image(), positions, request.groupId(), request.generationIdOrMemberEpoch(), false);
         var entries = new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, stale);
         for (var topic : request.topics()) response.topics().add(addTopic(topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
@@ -73,6 +75,7 @@ public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequest
             response.partitions().add(partitionResponse);
             if (entries.dropIfStale(
                     existing,
+                    index,
                     last,
                     partition.committedOffset(),
                     partition.committedLeaderEpoch(),

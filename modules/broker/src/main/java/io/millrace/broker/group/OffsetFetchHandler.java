@@ -112,8 +112,12 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
                         groups.onOffsetsFetched(context.shard(), group.groupId(), found.partitions());
                     return response(context, image, group, format, result);
                 })
-                .flatMap(response ->
-                        topics == null ? Promise.completed(response) : firstOffsets.fillIn(context, response));
+                .flatMap(response -> topics == null
+                        ? Promise.completed(response)
+                        : firstOffsets
+                                .fillIn(context, response)
+                                .map(filled -> FetchedPositions.onFetched(
+                                        image, context.connectionState().positions(), filled)));
     }
 
     /// Leaves out topics with an unknown id: the coordinator knows topics by name.

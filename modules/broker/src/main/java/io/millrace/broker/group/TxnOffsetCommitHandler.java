@@ -48,7 +48,9 @@ public final class TxnOffsetCommitHandler
     @Override
     public Promise<TxnOffsetCommitResponseData> handle(RequestContext context, TxnOffsetCommitRequestData request) {
         var response = new TxnOffsetCommitResponseData();
-        var stale = new StaleCommits(context.image(), request.groupId(), request.generationIdOrMemberEpoch(), true);
+        var positions = context.connectionState().positions();
+        var stale = new StaleCommits(
+                context.image(), positions, request.groupId(), request.generationIdOrMemberEpoch(), true);
         var entries = new OffsetCommitEntries(context, context.version() >= FIRST_VERSION_WITH_TOPIC_IDS, stale);
         for (var topic : request.topics()) response.topics().add(addTopic(context, topic, entries));
         if (entries.offsets().isEmpty()) return Promise.completed(response);
@@ -94,6 +96,7 @@ public final class TxnOffsetCommitHandler
             response.partitions().add(partitionResponse);
             if (entries.dropIfStale(
                     existing,
+                    index,
                     last,
                     partition.committedOffset(),
                     partition.committedLeaderEpoch(),

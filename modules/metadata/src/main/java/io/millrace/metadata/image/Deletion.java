@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
@@ -16,6 +17,10 @@ public record Deletion(
     /// For this time after a deletion, a new topic of the same name counts as the work of clients that still run.
     private static final long AFTERMATH_MS = Duration.ofHours(1).toMillis();
 
+    /// Readers and committers are encoded as one list, with this between them: no group with members has that
+    /// name. Release 0.5 takes them all for readers.
+    private static final String SEPARATOR = "";
+
     /// Encoded by position; append new values at the end.
     public enum Kind {
         TOPIC,
@@ -27,6 +32,7 @@ public record Deletion(
     /// @param backupWallMs of the backup that was taken for it; 0 if there is none
     /// @param ends         the end offset of each partition whose leader has told it
     /// @param readers      the groups that had members
+    /// @param committers   the consumer groups that had offsets, with or without members
     /// @param problem      why something may not be saved; empty if all is
     /// @param partitioner  its setting, if the topic has declared one or has grown in key order; else empty
     public record Saved(
@@ -35,8 +41,23 @@ public record Deletion(
             int partitions,
             SortedMap<Integer, Long> ends,
             List<String> readers,
+            List<String> committers,
             String problem,
-            String partitioner) {}
+            String partitioner) {
+
+        /// The metadata keeps no more readers, and no more committers.
+        public static final int MAX_GROUPS = 200;
+
+        /// Whether a group is known to have had no offsets.
+        public boolean hadNoOffsets(String group) {
+            return problem.isEmpty() && committers.size() < MAX_GROUPS && !committers.contains(group);
+        }
+
+        /// Whether a group is known to have read the topic.
+        public boolean wasReadBy(String group) {
+            return readers.contains(group) || committers.contains(group);
+        }
+    }
 
     public boolean isRecent(ClusterImage image) {
         return image.remoteLogs().clock().nowMs() - clockMs < AFTERMATH_MS;
@@ -53,7 +74,10 @@ public record Deletion(
         out.number(saved.backupWallMs());
         out.number(saved.partitions());
         out.map(saved.ends(), index -> out.number(index), out::number);
-        out.list(saved.readers(), out::text);
+        var groups = new ArrayList<>(saved.readers());
+        if (!saved.committers().isEmpty()) groups.add(SEPARATOR);
+        groups.addAll(saved.committers());
+        out.list(groups, out::text);
         out.text(saved.problem());
         out.text(saved.partitioner());
     }
@@ -66,13 +90,17 @@ public record Deletion(
                 in.uuid(),
                 in.number(),
                 in.longNumber(),
-                new Saved(
-                        in.longNumber(),
-                        in.longNumber(),
-                        in.number(),
-                        in.map(in::number, in::longNumber),
-                        in.list(in::text),
-                        in.text(),
-                        in.text()));
+                readSaved(in));
+    }
+
+    private static Saved readSaved(FieldReader in) {
+        long wallMs = in.longNumber();
+        long backupWallMs = in.longNumber();
+        int partitions = in.number();
+        SortedMap<Integer, Long> ends = in.map(in::number, in::longNumber);
+        List<String> groups = in.list(in::text);
+        var readers = groups.stream().takeWhile(group -> !group.equals(SEPARATOR)).toList();
+        var committers = groups.stream().skip(readers.size() + 1L).toList();
+        return new Saved(wallMs, backupWallMs, partitions, ends, readers, committers, in.text(), in.text());
     }
 }

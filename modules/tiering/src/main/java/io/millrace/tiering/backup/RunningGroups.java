@@ -13,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -38,9 +40,12 @@ public final class RunningGroups {
 
     private static final int GROUPS_AT_A_TIME = 256;
 
+    /// A consumer that has read everything may commit its last record instead of the next, and no marker.
+    private static final int MAX_IDLE_LAG = 2;
+
     /// @param topic a topic or a view
     /// @param group without offsets
-    record Reader(Topic topic, GroupOffsets group) {}
+    public record Reader(Topic topic, GroupOffsets group) {}
 
     private final StoreAccess access;
     private final ClusterClient cluster;
@@ -51,7 +56,7 @@ public final class RunningGroups {
     }
 
     /// The groups with members that read these topics or their views, as far as their coordinators respond.
-    Task<List<Reader>> find(List<Uuid> topics) {
+    public Task<List<Reader>> find(List<Uuid> topics) {
         var image = cluster.image();
         var readable = image.readableTopics().stream()
                 .filter(topic -> topics.contains(image.sourceId(topic.id())))
@@ -77,8 +82,24 @@ public final class RunningGroups {
                         .toList());
     }
 
-    /// Waits until the readers have committed all records of `logs`, but no longer than `limit`.
+    /// Waits until the readers have committed all records of `logs`, but no longer than `limit`. A consumer that
+    /// has got no records for a commit interval has nothing to commit, unless it is working through a backlog.
     Task<?> awaitCommits(List<Reader> readers, Map<PartitionId, OffsetRange> logs, Duration limit) {
+        var image = cluster.image();
+        var idle = new HashSet<PartitionId>();
+        var searches = readers.stream()
+                .map(reader -> image.sourceId(reader.topic().id()))
+                .distinct()
+                .flatMap(id -> image.topic(id).stream())
+                .map(topic -> IdlePartitions.find(cluster, topic, TopicSaving.COMMIT_WAIT).onSuccess(idle::addAll))
+                .toList();
+        // the answers only end the wait early, so they may come later, or never
+        return access.within(Duration.ofNanos(POLL_NS), Task.allOf(searches))
+                .handle(_ -> awaitCommits(readers, logs, idle, limit));
+    }
+
+    private Task<?> awaitCommits(
+            List<Reader> readers, Map<PartitionId, OffsetRange> logs, Set<PartitionId> idle, Duration limit) {
         long startNs = access.nowNs();
         return Task.forEach(
                 readers,
@@ -86,19 +107,23 @@ public final class RunningGroups {
                         ? Task.of(false)
                         : refresh(List.of(reader.group()))
                                 .orElse(_ -> List.of(reader.group()))
-                                .then(groups -> hasFinished(reader.topic(), groups.getFirst(), logs)
+                                .then(groups -> hasFinished(reader.topic(), groups.getFirst(), logs, idle)
                                         ? Task.of(false)
                                         : access.after(POLL_NS).asTask())));
     }
 
-    private boolean hasFinished(Topic topic, GroupOffsets group, Map<PartitionId, OffsetRange> logs) {
+    private boolean hasFinished(
+            Topic topic, GroupOffsets group, Map<PartitionId, OffsetRange> logs, Set<PartitionId> idle) {
         var offsets = new HashMap<PartitionId, Long>();
         for (var entry : group.offsets()) offsets.put(entry.partition(), entry.offset());
         return IntStream.range(0, topic.partitions().size()).allMatch(index -> {
-            var log = logs.get(new PartitionId(cluster.image().sourceId(topic.id()), index));
-            return log == null
-                    || log.count() == 0
-                    || offsets.getOrDefault(new PartitionId(topic.id(), index), 0L) >= log.end();
+            var source = new PartitionId(cluster.image().sourceId(topic.id()), index);
+            var log = logs.get(source);
+            long offset = offsets.getOrDefault(new PartitionId(topic.id(), index), -1L);
+            if (log == null || log.count() == 0 || offset >= log.end()) return true;
+            // the lag in a view counts hidden records
+            boolean hasBacklog = offset >= 0 && log.end() - offset > MAX_IDLE_LAG && source.topicId().equals(topic.id());
+            return idle.contains(source) && !hasBacklog && !group.isShareGroup();
         });
     }
 

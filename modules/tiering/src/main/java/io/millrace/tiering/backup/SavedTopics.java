@@ -1,10 +1,13 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.tiering.access.StoreAccess;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record SavedTopics(
         @Nullable Backup backup, Map<PartitionId, OffsetRange> logs, Map<Uuid, List<String>> readers, String problem) {
 
-    /// The metadata keeps no more of each.
-    private static final int MAX_READERS = 200;
-
+    /// The metadata keeps no more.
     private static final int MAX_PROBLEM_CHARS = 300;
 
     public static SavedTopics nothing(String problem) {
@@ -49,8 +51,9 @@ public record SavedTopics(
                 ends(topic),
                 readers.getOrDefault(topic.id(), List.of()).stream()
                         .distinct()
-                        .limit(MAX_READERS)
+                        .limit(Deletion.Saved.MAX_GROUPS)
                         .toList(),
+                committers(topic, access.image()),
                 problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS)),
                 access.image()
                         .config(ConfigResource.topic(topic.name()))
@@ -62,6 +65,20 @@ public record SavedTopics(
                 .max()
                 .orElseThrow();
         return new Deletion(kind, topic.id(), topic.name(), predecessor, epoch, access.committedMs(), saved);
+    }
+
+    /// A stopped group stays a committer when the next topic of the name is deleted too.
+    private List<String> committers(Topic topic, ClusterImage image) {
+        var groups = backup == null ? List.<GroupOffsets>of() : backup.groups();
+        var own = groups.stream()
+                .filter(group -> !group.isShareGroup())
+                .filter(group -> group.offsets().stream()
+                        .anyMatch(entry -> image.sourceId(entry.partition().topicId()).equals(topic.id())))
+                .map(GroupOffsets::group);
+        var earlier = UndoImage.lastDeletion(image, topic.name()).stream()
+                .filter(deletion -> deletion.isRecent(image) && !ReservedTopics.isRestored(topic.id()))
+                .flatMap(deletion -> deletion.saved().committers().stream());
+        return Stream.concat(own, earlier).distinct().limit(Deletion.Saved.MAX_GROUPS).toList();
     }
 
     private SortedMap<Integer, Long> ends(Topic topic) {

@@ -157,14 +157,13 @@ final class DeletedRecords {
                                             .filter(range -> range.end() > start)
                                             .findFirst();
                                     if (first.isEmpty()) return;
+                                    long offset = Math.max(start, first.get().first());
+                                    var topic = part.image().readableTopic(id.topicId()).orElseThrow();
+                                    var command = GroupDoubts.command(group, topic.name(), id.index(), offset);
                                     warnings.add(
                                             log,
-                                            "group %s may have skipped records from offset %d on. To read them, stop its members and use `millrace group reset-offsets`"
-                                                    .formatted(
-                                                            group,
-                                                            Math.max(
-                                                                    start,
-                                                                    first.get().first())));
+                                            "group %s may have skipped records from offset %d on. To read them, stop its members and type: %s"
+                                                    .formatted(group, offset, command));
                                     if (!consumers.contains(group) && !consumers.contains(TopicSettings.ALL_CONSUMERS))
                                         return;
                                     warnings.add("retention.consumers=%s is switched off. Set it again after that"

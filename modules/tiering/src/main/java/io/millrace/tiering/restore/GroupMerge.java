@@ -6,25 +6,33 @@ import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
-import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.DeletedUnread;
 import io.millrace.model.PartitionId;
 import io.millrace.tiering.backup.GroupOffsets;
+import io.millrace.tiering.backup.RunningGroups;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /// Computes where groups continue in a restored topic, from their offsets in the topics of its [Lineage].
 ///
-/// Invariant: a group skips no record of a topic that it was reading. A share group also repeats no finished job.
-/// A consumer group has one offset in a partition, so it repeats the later pieces if it had not finished a piece.
+/// Invariant: a share group skips no job of a topic that it was reading, and repeats no finished job. For consumer
+/// groups, see [ConsumerPositions].
 final class GroupMerge {
 
     /// @param topic a topic or a view
     private record Reader(String group, boolean isShareGroup, String topic) {}
 
+    /// @param groups       also the running groups that get no offsets
+    /// @param running      the consumer groups that may have members
+    /// @param awaitsResets whether some of these members will apply their reset policy
+    record Merged(List<GroupOffsets> groups, List<String> running, boolean awaitsResets) {}
+
+    private final List<TopicPart> parts;
     private final List<List<Piece>> layout;
     private final RestoreWarnings warnings;
 
@@ -32,6 +40,7 @@ final class GroupMerge {
     private final Map<Reader, Map<PartitionId, GroupOffsets.Entry>> offsets = new LinkedHashMap<>();
 
     GroupMerge(List<TopicPart> parts, List<List<Piece>> layout, RestoreWarnings warnings) {
+        this.parts = parts;
         this.layout = layout;
         this.warnings = warnings;
         for (var part : parts) {
@@ -52,78 +61,78 @@ final class GroupMerge {
         }
     }
 
-    /// @param image has the restored topic `target`, and its views
-    List<GroupOffsets> into(ClusterImage image, Uuid target) {
+    /// @param image   has the restored topic `target`, and its views
+    /// @param members the groups that subscribe to these now
+    Merged into(ClusterImage image, Uuid target, List<RunningGroups.Reader> members) {
+        var running = addRunningGroups(image, members);
         var groups = new ArrayList<GroupOffsets>();
-        offsets.forEach((reader, known) -> {
+        boolean awaitsResets = false;
+        for (var each : offsets.entrySet()) {
+            var reader = each.getKey();
             var id = image.readableTopic(reader.topic())
                     .map(Topic::id)
                     .filter(found -> image.sourceId(found).equals(target));
-            if (id.isEmpty()) return;
-            var topics =
-                    known.keySet().stream().map(PartitionId::topicId).distinct().toList();
-            var entries = new ArrayList<GroupOffsets.Entry>();
-            for (int index = 0; index < layout.size(); index++) {
-                var pieces = layout.get(index).stream()
-                        .dropWhile(piece ->
-                                !topics.contains(piece.part().topic().id()) && !hadMembers(reader, piece, image))
-                        .toList();
-                var partition = new PartitionId(id.get(), index);
-                if (pieces.size() < layout.get(index).size())
-                    warnings.add("group %s began in the later topic, so it continues after the restored records"
-                            .formatted(reader.group()));
-                var last = layout.get(index).getLast();
-                // without a later topic, the client still decides where to begin
-                if (layout.get(index).size() == 1
-                        && !pieces.isEmpty()
-                        && !known.containsKey(last.log().stored().partition())
-                        && last.log().remote().hasRecords()) continue;
-                if (pieces.isEmpty()) entries.add(new GroupOffsets.Entry(partition, last.shift() + last.end(), ""));
-                else
-                    entries.add(
-                            reader.isShareGroup()
-                                    ? new GroupOffsets.Entry(partition, shareState(pieces, known))
-                                    : position(reader, partition, pieces, known, image));
-            }
+            if (id.isEmpty()) continue;
+            var doubts = new GroupDoubts(reader.group(), reader.topic());
+            boolean isRunning = running.contains(reader.group());
+            var entries = reader.isShareGroup()
+                    ? shareStates(reader.group(), id.get(), each.getValue(), image)
+                    : new ConsumerPositions(reader.group(), each.getValue(), isRunning, image, doubts)
+                            .in(id.get(), layout);
+            doubts.report(warnings);
+            awaitsResets |= isRunning && doubts.has(GroupDoubts.Kind.NO_OFFSET);
             groups.add(new GroupOffsets(reader.group(), reader.isShareGroup(), entries));
-        });
-        return groups;
-    }
-
-    private static boolean hadMembers(Reader reader, Piece piece, ClusterImage image) {
-        return UndoImage.lastDeletion(image, piece.part().topic().id())
-                .filter(deletion -> deletion.saved().readers().contains(reader.group()))
-                .isPresent();
-    }
-
-    private GroupOffsets.Entry position(
-            Reader reader,
-            PartitionId partition,
-            List<Piece> pieces,
-            Map<PartitionId, GroupOffsets.Entry> known,
-            ClusterImage image) {
-        var metadata = "";
-        long position = 0;
-        boolean isBehind = false;
-        for (var piece : pieces) {
-            var entry = known.get(piece.log().stored().partition());
-            long offset = entry == null || (piece.shift() > 0 && piece.part().wasBeyondEnd(reader.group(), entry))
-                    ? piece.start()
-                    : entry.offset();
-            if (isBehind && offset > piece.start())
-                warnings.add(
-                        "group %s had not committed all records of the deleted topic. It reads them now, and then those of the later topic again"
-                                .formatted(reader.group()));
-            if (isBehind) continue;
-            if (entry != null) metadata = entry.metadata();
-            position = piece.shift() + offset;
-            isBehind = offset < piece.dataEnd() && piece.log().remote().hasRecords();
-            if (isBehind && hadMembers(reader, piece, image))
-                warnings.add("group %s was running, and may repeat the records that it had not committed yet"
-                        .formatted(reader.group()));
         }
+        for (var reader : offsets.keySet()) if (reader.isShareGroup()) running.remove(reader.group());
+        return new Merged(groups, List.copyOf(running), awaitsResets);
+    }
 
-        return new GroupOffsets.Entry(partition, position, metadata);
+    /// No backup has the groups that never commit. Some clients drop a missing topic from their subscription, so
+    /// the groups that had members at a deletion count as running too.
+    ///
+    /// @return their names
+    private Set<String> addRunningGroups(ClusterImage image, List<RunningGroups.Reader> members) {
+        var last = parts.getLast();
+        var running = new TreeSet<String>();
+        for (var member : members) {
+            var group = member.group();
+            running.add(group.group());
+            offsets.putIfAbsent(new Reader(group.group(), group.isShareGroup(), member.topic().name()), Map.of());
+        }
+        for (var part : parts) running.addAll(part.runningGroups(image));
+        var known = offsets.keySet().stream().map(Reader::group).toList();
+        for (var group : running)
+            if (!known.contains(group)) offsets.put(new Reader(group, false, last.topic().name()), Map.of());
+        return running;
+    }
+
+    private List<GroupOffsets.Entry> shareStates(
+            String group, Uuid topic, Map<PartitionId, GroupOffsets.Entry> known, ClusterImage image) {
+        var entries = new ArrayList<GroupOffsets.Entry>();
+        if (known.isEmpty()) return entries;
+        var topics = known.keySet().stream().map(PartitionId::topicId).distinct().toList();
+        for (int index = 0; index < layout.size(); index++) {
+            var all = layout.get(index);
+            var pieces = all.stream()
+                    .dropWhile(piece -> !topics.contains(piece.part().topic().id())
+                            && !piece.part().runningGroups(image).contains(group))
+                    .toList();
+            var partition = new PartitionId(topic, index);
+            if (pieces.size() < all.size())
+                warnings.add("group %s began in the later topic, so it continues after the restored records"
+                        .formatted(group));
+            var last = all.getLast();
+            // without a later topic, the settings of the group still decide where it begins
+            if (all.size() == 1
+                    && !pieces.isEmpty()
+                    && !known.containsKey(last.log().stored().partition())
+                    && last.log().remote().hasRecords()) continue;
+            entries.add(
+                    pieces.isEmpty()
+                            ? new GroupOffsets.Entry(partition, last.shift() + last.end(), "")
+                            : new GroupOffsets.Entry(partition, shareState(pieces, known)));
+        }
+        return entries;
     }
 
     /// Jobs that were deleted unfinished are still to do, and so are those that were skipped at the start of a

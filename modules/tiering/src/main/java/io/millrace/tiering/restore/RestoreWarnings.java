@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,8 @@ final class RestoreWarnings {
 
     /// Further warnings are only logged.
     private static final int MAX_WARNINGS = 1_000;
+
+    private static final int GROUPS_PER_WARNING = 50;
 
     private final String topic;
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -72,6 +75,14 @@ final class RestoreWarnings {
             isWhole &= wanted != null && wanted <= end;
         }
         return isWhole;
+    }
+
+    /// Only an application knows what it does when it gets partitions.
+    void onRejoin(List<String> groups) {
+        groups.stream()
+                .gather(Gatherers.windowFixed(GROUPS_PER_WARNING))
+                .forEach(some -> add("running groups get their partitions anew, so an application that seeks at"
+                        + " assignment does so again: " + String.join(", ", some)));
     }
 
     /// They are not imported: their subjects may have other versions by now, and permissions of their own.

@@ -2,6 +2,7 @@ package io.millrace.tiering.restore;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.UndoImage;
 import io.millrace.tiering.backup.GroupOffsets;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +48,13 @@ record TopicPart(TopicSource source, RestorePlan plan, List<GroupOffsets> groups
                                 .toList()))
                 .filter(group -> !group.offsets().isEmpty())
                 .toList();
+    }
+
+    /// The groups that had members when the topic was deleted or replaced.
+    List<String> runningGroups(ClusterImage now) {
+        return UndoImage.lastDeletion(now, topic().id())
+                .map(deletion -> deletion.saved().readers())
+                .orElse(List.of());
     }
 
     /// Whether a group had committed an offset that the topic never reached: its position in an earlier topic.

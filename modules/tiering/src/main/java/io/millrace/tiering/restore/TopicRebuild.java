@@ -51,6 +51,9 @@ final class TopicRebuild {
     /// Then the topic is unlocked, well before producers give up.
     private static final long MAX_LOCKED_NS = TimeUnit.SECONDS.toNanos(45);
 
+    /// Members get their partitions with a heartbeat, every five seconds, and then look for the leaders.
+    private static final long RESET_WAIT_NS = TimeUnit.SECONDS.toNanos(8);
+
     private static final int MAX_PASSES = 10;
     private static final int MAX_ATTEMPTS = 3;
 
@@ -67,6 +70,9 @@ final class TopicRebuild {
     private List<TopicPart> parts = List.of();
     private List<List<Piece>> layout = List.of();
     private List<RestoredLog> logs = List.of();
+
+    /// See [GroupMerge.Merged#awaitsResets].
+    private boolean awaitsResets;
 
     /// When the live topic was locked; null while it is not.
     private @Nullable Long lockedNs;
@@ -105,7 +111,7 @@ final class TopicRebuild {
                     : deletedRecords.beforePurges(parts.getFirst().topic());
             return purged.then(earlier -> Task.forEach(earlier, state::restoreDelayed))
                     .then(_ -> Task.forEach(parts, state::restoreDelayed))
-                    .then(_ -> state.fill(parts, logs))
+                    .then(_ -> open(state))
                     .then(_ -> state.checkSchemas(parts.getFirst().source()));
         });
     }
@@ -331,9 +337,22 @@ final class TopicRebuild {
     /// Groups continue only in a topic that has its old name.
     private Task<?> restoreGroups(RestoredState state, Lineage lineage) {
         if (!request.keepsName()) return Task.done();
-        var groups = new GroupMerge(parts, layout, warnings).into(access.image(), target);
-        return state.restoreGroups(
-                groups, restoresRelated() && !lineage.stored().isEmpty());
+        boolean hasMoved = restoresRelated() && !lineage.stored().isEmpty();
+        return backups.runningGroups().find(List.of(target)).then(members -> {
+            var merged = new GroupMerge(parts, layout, warnings).into(access.image(), target, members);
+            awaitsResets = restoresRelated() && merged.awaitsResets();
+            if (hasMoved) warnings.onRejoin(merged.running());
+            return state.restoreGroups(merged.groups(), hasMoved);
+        });
+    }
+
+    /// A member that resets to the end must get there before any new record, or it would skip that record.
+    private Task<?> open(RestoredState state) {
+        if (!awaitsResets) return state.fill(parts, logs);
+        return backups.saving()
+                .locks()
+                .during(List.of(target), false, _ -> state.fill(parts, logs)
+                        .then(_ -> access.after(RESET_WAIT_NS).asTask()));
     }
 
     boolean isReserved() {

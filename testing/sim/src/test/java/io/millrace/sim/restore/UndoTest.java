@@ -55,7 +55,7 @@ class UndoTest {
             new TieringConfig.Sizes(2_000, 500, 3));
 
     /// A cluster with the topic `t`.
-    private static final class Shop {
+    static final class Shop {
         final SimBucket bucket = new SimBucket();
         final TestSites sites;
         final TestSite site;
@@ -153,7 +153,7 @@ class UndoTest {
         return records.stream().collect(Collectors.groupingBy(record -> record.split("=", 2)[0]));
     }
 
-    private static void assertHas(String expected, String text) {
+    static void assertHas(String expected, String text) {
         assertTrue(text.contains(expected), text);
     }
 
