@@ -8,8 +8,8 @@ import java.util.SequencedMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// The offsets that one connection has last fetched or committed. Commits name their topic, so only this tells
-/// whether a consumer is still in a deleted topic of that name. Belongs to the connection's loop.
+/// The offsets that one connection has last fetched or committed. Where requests name their topic, only this
+/// tells whether a consumer is still in a deleted topic of that name. Belongs to the connection's loop.
 public final class KnownPositions {
 
     /// Beyond this, the position that was used least recently is forgotten.

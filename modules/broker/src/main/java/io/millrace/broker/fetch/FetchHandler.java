@@ -136,6 +136,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
         var options = new WaitingFetch.Options(maxResponseBytes, minResponseBytes, isReadCommitted);
         var rights = new ReadRights(context, positions);
+        StalePositions.beforeFetch(context, rights.allowed());
         var fetch = new WaitingFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * positions.size());
         return fetch.start(mayWait ? request.maxWaitMs() : 0)

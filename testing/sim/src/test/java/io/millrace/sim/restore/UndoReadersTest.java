@@ -13,6 +13,8 @@ import io.millrace.sim.client.SiteMember;
 import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.store.StoreFault;
 import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +112,18 @@ class UndoReadersTest {
         assertEquals(List.of(0L, -1L), List.of(offsetAfterRestart("committer"), offsetAfterRestart("monitor")));
     }
 
+    @Test
+    void aPositionWithoutAnEpochIsRefusedAlsoIfTheLaterTopicHasReachedIt() {
+        for (int node = 1; node <= 3; node++) fetchAtOldEnd(node);
+        site.join(SiteMember.Kind.CONSUMER, "g", "t");
+        recreate();
+        site.write("t", 0, "g", "h", "i");
+        int leader = site.partition("t", 0).leader();
+        assertEquals(Errors.OFFSET_OUT_OF_RANGE, fetchAtOldEnd(leader));
+        assertEquals(0, site.endOffset("t", 0));
+        assertEquals(Errors.NONE, fetchAtOldEnd(leader));
+    }
+
     @ParameterizedTest
     @CsvSource({"-1, 7000, false", "3, 7000, false", "1, 7000, true", "-1, 2000, true"})
     void aDeletionWaitsOnlyForGroupsThatMayStillCommit(long committed, long idleMs, boolean waits) {
@@ -158,6 +173,13 @@ class UndoReadersTest {
         var fetched = response.topics().getFirst().partitions().getFirst();
         assertEquals(2, fetched.committedOffset());
         return fetched.committedLeaderEpoch();
+    }
+
+    private Errors fetchAtOldEnd(int node) {
+        var position = new FetchRequestData.FetchPartition().setFetchOffset(4);
+        var topic = new FetchRequestData.FetchTopic().setTopic("t").setPartitions(List.of(position));
+        FetchResponseData response = site.send(node, new FetchRequestData().setTopics(List.of(topic)), 11);
+        return Errors.forCode(response.responses().getFirst().partitions().getFirst().errorCode());
     }
 
     private long offsetAfterRestart(String group) {
