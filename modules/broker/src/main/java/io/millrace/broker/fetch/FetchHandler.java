@@ -146,6 +146,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         var options = new WaitingFetch.Options(
                 maxResponseBytes, minResponseBytes, isReadCommitted, pauses, FetchPauses.groupOf(context, request));
         var rights = new ReadRights(context, positions);
+        StalePositions.beforeFetch(context, rights.allowed());
         var fetch = new WaitingFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * positions.size());
         return fetch.start(mayWait ? request.maxWaitMs() : 0)
