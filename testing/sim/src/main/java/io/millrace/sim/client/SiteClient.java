@@ -62,7 +62,11 @@ public final class SiteClient {
 
     /// @param patienceMs for how long each request is repeated
     public SiteClient(Site site, int patienceMs) {
-        this.kafka = site.newClient();
+        this(site.newClient(), patienceMs);
+    }
+
+    public SiteClient(SimKafkaClient kafka, int patienceMs) {
+        this.kafka = kafka;
         this.router = new RequestRouter(kafka, patienceMs);
         this.patienceMs = patienceMs;
     }

@@ -66,6 +66,9 @@ public enum ClusterScenario {
     /// A topic grows in key order several times, while groups and an ordered queue read it.
     SPLITS,
 
+    /// Readers of all habits read a topic that is special in some way, and a plain topic.
+    READERS,
+
     /// Two to nine nodes join uneven racks in any order. Nodes and racks are lost, come back or are replaced, and
     /// the cluster must survive what it says it survives.
     ZONES;

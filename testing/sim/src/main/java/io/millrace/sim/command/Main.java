@@ -46,6 +46,7 @@ public final class Main {
                          clusters come back from their object store after disasters (restores),
                          disks go back to snapshots, with their metadata, while clients run (rollbacks),
                          a topic grows in key order while groups and an ordered queue read it (splits),
+                         consumers of all habits must get the same records as from a plain topic (readers),
                          tombstones, producers, offsets and tokens expire within seconds (expiry), all topics are
                          tiered to an object store that fails and lies (tiering), or two clusters hand topics over by a
                          link, and back (links). With --seeds also several, separated by commas, or all.

@@ -5,6 +5,7 @@ import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.link.LinkSimulation;
+import io.millrace.sim.readers.ReaderSimulation;
 import io.millrace.sim.restore.RestoreSimulation;
 import io.millrace.sim.rollback.RollbackSimulation;
 import io.millrace.sim.split.SplitSimulation;
@@ -96,6 +97,7 @@ public final class SeedSearch {
         return switch (scenario) {
             case LINKS -> new LinkSimulation(seed, trace);
             case SPLITS -> new SplitSimulation(seed, trace);
+            case READERS -> new ReaderSimulation(seed, trace);
             case ROLLBACKS -> new RollbackSimulation(seed, trace);
             case RESTORES -> new RestoreSimulation(seed, trace);
             default -> new ClusterSimulation(scenario, seed, trace);

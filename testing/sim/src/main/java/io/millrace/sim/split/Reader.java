@@ -29,7 +29,7 @@ abstract class Reader {
     Reader(Spec spec, Site site, SplittableRandom random) {
         this.spec = spec;
         this.random = random;
-        client = new SiteClient(site, SplitSimulation.PATIENCE_MS);
+        client = new SiteClient(site.newClient().sibling(spec.group()), SplitSimulation.PATIENCE_MS);
         memberId = new Uuid(random.nextLong(), random.nextLong()).toString();
         maxPauseMs = spec.maxPauseMs();
     }

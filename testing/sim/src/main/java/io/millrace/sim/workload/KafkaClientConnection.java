@@ -30,6 +30,8 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 /// its other requests fail as well, as with Kafka's clients.
 final class KafkaClientConnection implements DialHandler {
 
+    static final String DEFAULT_CLIENT_ID = "sim";
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /// A request in flight. Responses arrive in the order of the requests.
@@ -42,6 +44,7 @@ final class KafkaClientConnection implements DialHandler {
 
     private final InetSocketAddress node;
     private final Loop loop;
+    private final String clientId;
     private final OutboundConnection connection;
     private final Queue<InFlightRequest> inFlight = new ArrayDeque<>();
     private final List<OutboundFrame> unsentFrames = new ArrayList<>();
@@ -50,6 +53,11 @@ final class KafkaClientConnection implements DialHandler {
     private boolean isConnected;
 
     KafkaClientConnection(HostProcess process, InetSocketAddress node) {
+        this(process, node, DEFAULT_CLIENT_ID);
+    }
+
+    KafkaClientConnection(HostProcess process, InetSocketAddress node, String clientId) {
+        this.clientId = clientId;
         this.node = node;
         this.loop = process.loops().getFirst();
         this.connection = process.host()
@@ -85,13 +93,13 @@ final class KafkaClientConnection implements DialHandler {
     }
 
     /// The request with its header and size prefix.
-    private static ByteBuffer encode(InFlightRequest pending, ApiMessage request) {
+    private ByteBuffer encode(InFlightRequest pending, ApiMessage request) {
         short headerVersion = pending.api().requestHeaderVersion(pending.version());
         var header = new RequestHeaderData()
                 .setRequestApiKey(pending.api().id)
                 .setRequestApiVersion(pending.version())
                 .setCorrelationId(pending.correlationId())
-                .setClientId("sim");
+                .setClientId(clientId);
         var cache = new ObjectSerializationCache();
         var size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);

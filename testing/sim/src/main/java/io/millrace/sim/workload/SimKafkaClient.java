@@ -25,6 +25,7 @@ public final class SimKafkaClient {
     private final Loop loop;
     private final SplittableRandom random;
     private final List<InetSocketAddress> nodes;
+    private final String clientId;
     private final String rack;
     private final Map<InetSocketAddress, KafkaClientConnection> connections = new HashMap<>();
     private final ClientMetadata metadata;
@@ -35,12 +36,22 @@ public final class SimKafkaClient {
     /// @param host  a host without a process
     /// @param nodes the bootstrap servers
     public SimKafkaClient(Host host, List<InetSocketAddress> nodes) {
-        this.process = host.startProcess(1);
+        this(host.startProcess(1), nodes, KafkaClientConnection.DEFAULT_CLIENT_ID);
+    }
+
+    private SimKafkaClient(HostProcess process, List<InetSocketAddress> nodes, String clientId) {
+        this.process = process;
+        this.clientId = clientId;
         this.loop = process.loops().getFirst();
         this.random = process.random().split();
         this.nodes = List.copyOf(nodes);
         this.rack = random.nextInt(3) == 0 ? Host.rack(random.nextInt(nodes.size())) : "";
         this.metadata = new ClientMetadata(this);
+    }
+
+    /// Another client in this process, with connections of its own.
+    public SimKafkaClient sibling(String id) {
+        return new SimKafkaClient(process, nodes, id);
     }
 
     public Loop loop() {
@@ -128,7 +139,7 @@ public final class SimKafkaClient {
     }
 
     private KafkaClientConnection connect(InetSocketAddress node) {
-        var connection = new KafkaClientConnection(process, node);
+        var connection = new KafkaClientConnection(process, node, clientId);
         connection.whenEnded().thenAccept(_ -> onDisconnect.run());
         if (!software.isEmpty())
             connection.send(
@@ -139,7 +150,7 @@ public final class SimKafkaClient {
     }
 
     /// Closes all connections, as the system does when a process ends. Must be called on the client's event loop.
-    void disconnect() {
+    public void disconnect() {
         connections.values().forEach(KafkaClientConnection::close);
         connections.clear();
     }

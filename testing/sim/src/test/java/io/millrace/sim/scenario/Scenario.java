@@ -7,6 +7,7 @@ import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import io.millrace.sim.link.LinkSimulation;
+import io.millrace.sim.readers.ReaderSimulation;
 import io.millrace.sim.restore.RestoreSimulation;
 import io.millrace.sim.rollback.RollbackSimulation;
 import io.millrace.sim.split.SplitSimulation;
@@ -128,6 +129,12 @@ enum Scenario {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
             new SplitSimulation(seed, trace).run();
+        }
+    },
+    READERS {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ReaderSimulation(seed, trace).run();
         }
     },
     ROLLBACKS {

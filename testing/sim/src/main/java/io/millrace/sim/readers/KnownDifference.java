@@ -1,0 +1,83 @@
+package io.millrace.sim.readers;
+
+import java.util.List;
+import java.util.Optional;
+import io.millrace.checker.readers.ReaderHabit;
+import io.millrace.model.activity.SplitWaitReport;
+import java.util.stream.Stream;
+import io.millrace.checker.readers.ReaderHabit.Commit;
+import io.millrace.checker.readers.ReaderHabit.Start;
+import io.millrace.checker.readers.ReaderHabit.Stop;
+
+/// The cells in which an application may get other records than from a plain topic. docs/reference/readers.md says
+/// the same to users.
+enum KnownDifference {
+
+    /// The event assigns the partitions of a running member anew, and its habit loses its position in any rebalance.
+    REASSIGNED,
+
+    /// The same in a restore, whose report names the group.
+    NAMED_BY_RESTORE,
+
+    /// A job that commits too little is idle while it waits at a split, and exits. Its coordinator reports that.
+    LEFT_WHILE_WAITING,
+
+    /// A stopped group begins all partitions of the new topic at their first records. In the plain topic, it goes to
+    /// the end of a partition in which it has not committed.
+    SKIPS_LESS;
+
+    enum Phase {
+        BEFORE,
+        EVENT,
+        RESTART
+    }
+
+    /// @param warnings of the restore
+    /// @param waits    what the group's coordinator reports
+    record Facts(Comparison comparison, Phase phase, List<String> warnings, List<SplitWaitReport.State> waits) {}
+
+    static Optional<KnownDifference> find(Facts facts) {
+        return Stream.of(values()).filter(each -> facts.phase() != Phase.BEFORE && each.explains(facts)).findFirst();
+    }
+
+    private boolean explains(Facts facts) {
+        var comparison = facts.comparison();
+        var kind = comparison.cell.kind();
+        var habit = comparison.cell.habit();
+        return switch (this) {
+            case REASSIGNED ->
+                losesPosition(facts) && (kind == TopicKind.RECREATED
+                        || (kind == TopicKind.GROWN && (comparison.cell.isClassic() || habit.start() == Start.SEEK_TO_END)));
+            case NAMED_BY_RESTORE ->
+                losesPosition(facts) && facts.warnings().stream().anyMatch(line ->
+                        line.contains(seeks(habit) ? comparison.tested.group : "group %s ".formatted(comparison.tested.group)));
+            case LEFT_WHILE_WAITING ->
+                habit.stop() == Stop.WHEN_IDLE && commitsTooLittle(habit)
+                        && (facts.waits().contains(SplitWaitReport.State.ABANDONED) || (kind == TopicKind.GROWN && comparison.hasDiffered()));
+            case SKIPS_LESS ->
+                kind == TopicKind.RECREATED
+                        && comparison.twin.hasBegunAtEnd()
+                        && comparison.cell.presence() != Cell.Presence.NEW
+                        && comparison.skipped().isEmpty()
+                        && comparison.hasNoRepetition();
+        };
+    }
+
+    /// Only an application that goes to the end by itself may skip records.
+    private static boolean losesPosition(Facts facts) {
+        var comparison = facts.comparison();
+        var habit = comparison.cell.habit();
+        if (comparison.cell.presence() != Cell.Presence.RUNNING || habit.stop() != Stop.NEVER) return false;
+        if (facts.phase() == Phase.RESTART && !comparison.hasDiffered()) return false;
+        if (!comparison.missed().isEmpty()) return comparison.tested.hasBegunAtEnd();
+        return seeks(habit) || commitsTooLittle(habit) || comparison.twin.hasBegunAtEnd();
+    }
+
+    private static boolean seeks(ReaderHabit habit) {
+        return habit.start() == Start.SEEK_TO_BEGINNING || habit.start() == Start.SEEK_TO_END;
+    }
+
+    private static boolean commitsTooLittle(ReaderHabit habit) {
+        return habit.commit() == Commit.NEVER || habit.commit() == Commit.ONE_TOO_LOW;
+    }
+}
