@@ -1,6 +1,7 @@
 package io.millrace.tiering.restore;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.UndoImage;
 import io.millrace.model.PartitionId;
 import io.millrace.tiering.backup.GroupOffsets;
@@ -95,7 +96,14 @@ record ConsumerPositions(
                 .filter(deletion -> (deletion.isRecent(part.image()) && deletion.saved().committers().contains(group))
                         || (deletion.saved().readers().contains(group)
                                 && piece.log().highestEpoch() > deletion.leaderEpoch()))
+                .filter(deletion -> !mayHaveKeptPosition(deletion.saved(), piece))
                 .isPresent();
+    }
+
+    /// A client that checks no epochs may have taken its old position to a leader that had not seen it before.
+    private boolean mayHaveKeptPosition(Deletion.Saved deleted, Piece piece) {
+        long end = deleted.ends().getOrDefault(piece.index(), 0L);
+        return image.brokers().size() > 1 && deleted.readers().contains(group) && end > 0 && offsetIn(piece) >= end;
     }
 
     private long offsetIn(Piece piece) {

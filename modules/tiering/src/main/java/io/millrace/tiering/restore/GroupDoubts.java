@@ -21,7 +21,7 @@ final class GroupDoubts {
                 + " To continue after the restored records"),
         ONLY_LATER_OFFSET("has committed only in the later topic in some partitions, so it continues after the"
                 + " restored records there. If it needs these records"),
-        UNKNOWN_START("may have begun at the end of the later topic, and skipped its first records."
+        UNKNOWN_START("may have skipped the first records of the later topic."
                 + " To read all records of the later topic"),
         BEHIND("had not committed all records of the deleted topic. It reads them now, and then those of the later"
                 + " topic again. If it had processed them"),

@@ -61,8 +61,19 @@ class UndoReadersTest {
         shop.sites.runFor(60_000);
         site.commit("g", "t", 0, 2);
         var warnings = shop.restore(null);
-        assertHas("group g may have begun at the end", warnings);
+        assertHas("group g may have skipped the first records", warnings);
         assertHas("millrace group reset-offsets g --topic=t --partition 0 --to 4 --execute", warnings);
+    }
+
+    @Test
+    void aRunningGroupThatMayHaveKeptItsOldPositionIsNamed() {
+        site.commit("g", "t", 0, 4);
+        var member = site.join(SiteMember.Kind.CONSUMER, "g", "t");
+        recreate();
+        site.write("t", 0, "g", "h", "i");
+        shop.sites.await(member.leave());
+        site.commit("g", "t", 0, 5);
+        assertHas("group g may have skipped the first records", shop.restore(null));
     }
 
     @Test
