@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// What a restore cannot know about the positions of one consumer group in one topic or view, and the commands with
-/// which an operator who knows better corrects them.
+/// What a restore cannot know about the positions of one consumer group in one topic or view, and the commands
+/// with which an operator who knows better corrects them.
 final class GroupDoubts {
 
     /// Further partitions get another warning.
