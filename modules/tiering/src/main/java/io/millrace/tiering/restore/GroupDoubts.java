@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/// What a restore cannot know about the positions of one consumer group in one topic or view, and the commands with
-/// which an operator who knows better corrects them.
+/// What a restore cannot know about the positions of one consumer group in one topic or view, and the commands
+/// with which an operator who knows better corrects them.
 final class GroupDoubts {
 
     /// Further partitions get another warning.
@@ -21,7 +21,7 @@ final class GroupDoubts {
                 + " To continue after the restored records"),
         ONLY_LATER_OFFSET("has committed only in the later topic in some partitions, so it continues after the"
                 + " restored records there. If it needs these records"),
-        UNKNOWN_START("may have begun at the end of the later topic, and skipped its first records."
+        UNKNOWN_START("may have skipped the first records of the later topic."
                 + " To read all records of the later topic"),
         BEHIND("had not committed all records of the deleted topic. It reads them now, and then those of the later"
                 + " topic again. If it had processed them"),
