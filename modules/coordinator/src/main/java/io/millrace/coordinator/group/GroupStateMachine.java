@@ -211,6 +211,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             case ShareStateTask(var group, boolean hasStarted) -> {
                 if (groups.get(group) instanceof ShareGroup shareGroup) shareGroup.onStateTask(hasStarted);
             }
+            case SplitRecord.Abandoned _ -> {} // its group may be deleted
             case SplitRecord split -> offsets(record).apply(split);
             case ClusterViewChanged(var newCluster) -> cluster = newCluster;
             case MemberChanged changed -> classicGroup(record).put(changed.member());

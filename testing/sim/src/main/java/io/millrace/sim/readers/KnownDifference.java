@@ -19,7 +19,7 @@ enum KnownDifference {
     /// The same in a restore, whose report names the group.
     NAMED_BY_RESTORE,
 
-    /// A job that commits too little is idle while it waits at a split, and exits. Its coordinator reports that.
+    /// A job exits because it is idle, in a wait at a split that no commit ends. Its coordinator reports that.
     LEFT_WHILE_WAITING,
 
     /// A stopped group begins all partitions of the new topic at their first records. In the plain topic, it goes to
@@ -52,8 +52,9 @@ enum KnownDifference {
                 losesPosition(facts) && facts.warnings().stream().anyMatch(line ->
                         line.contains(seeks(habit) ? comparison.tested.group : "group %s ".formatted(comparison.tested.group)));
             case LEFT_WHILE_WAITING ->
-                habit.stop() == Stop.WHEN_IDLE && commitsTooLittle(habit)
-                        && (facts.waits().contains(SplitWaitReport.State.ABANDONED) || (kind == TopicKind.GROWN && comparison.hasDiffered()));
+                kind == TopicKind.GROWN && habit.stop() == Stop.WHEN_IDLE && (facts.waits().contains(SplitWaitReport.State.ABANDONED)
+                        ? commitsTooLittle(habit) || comparison.tested.hasBegunAtEnd()
+                        : comparison.hasDiffered() && (comparison.missed().isEmpty() || comparison.tested.hasBegunAtEnd()));
             case SKIPS_LESS ->
                 kind == TopicKind.RECREATED
                         && comparison.twin.hasBegunAtEnd()

@@ -39,7 +39,7 @@ public final class SplitWaitRules {
     /// @param group null if it does not exist
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, SplitCommand command, Context context) {
-        if (group == null) return Decision.empty();
+        if (group == null) return new Decision<>(List.of(new SplitRecord.Abandoned(command.group())), List.of());
         var update = new SplitUpdate(group, context);
         switch (command) {
             case SplitCommand.CheckSplits _ -> check(update);
