@@ -11,11 +11,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /// Scans partitions ahead of the offsets of consumer groups, and has their coordinators store the [EmptyRange]s.
 /// Belongs to the loop that coordinates the groups.
 ///
-/// Invariant: one scan runs at a time, and groups at the same offset share it. A scan goes on where the last scan
+/// Invariant: one scan runs at a time, and groups in the same stretch share it. A scan goes on where the last scan
 /// has ended, and none follows once a record is found. What exceeds the limits of a pass comes first in the next pass.
 final class UnreadScans {
 
@@ -28,7 +30,11 @@ final class UnreadScans {
     /// After this time, a pass begins no further scan.
     static final long MAX_PASS_NS = 1_000_000_000L;
 
-    private record Start(PartitionId partition, long offset) {}
+    /// Beyond this, the known stretches are forgotten.
+    private static final int MAX_STRETCHES = 2_000;
+
+    /// Offsets without a record, from `first` to the offset of the result.
+    private record Stretch(long first, RecordSearch.Result result, long pass) {}
 
     private final Shard shard;
     private final RecordSearch search;
@@ -38,9 +44,11 @@ final class UnreadScans {
     /// The longest waiting first.
     private final LinkedHashSet<PartitionLag> waiting = new LinkedHashSet<>();
 
-    /// Of the current pass.
-    private final Map<Start, Promise<RecordSearch.Result>> scans = new HashMap<>();
+    /// By partition and first offset. Kept until no offset waits.
+    private final Map<PartitionId, NavigableMap<Long, Stretch>> stretches = new HashMap<>();
 
+    private int stretchCount;
+    private long pass;
     private boolean isRunning;
 
     UnreadScans(Shard shard, RecordSearch search, GroupCommandRouter groups, Clock clock) {
@@ -58,6 +66,7 @@ final class UnreadScans {
         }
         // a scan may wake a dormant partition
         if (isRunning || shard.sharedHeap().isFullWith(0)) return;
+        pass++;
         scanNext(MAX_OFFSETS_PER_PASS, clock.monotonicNs() + MAX_PASS_NS);
     }
 
@@ -66,11 +75,14 @@ final class UnreadScans {
     }
 
     private void scanNext(int offsetsLeft, long deadlineNs) {
+        if (waiting.isEmpty() || stretchCount >= MAX_STRETCHES) {
+            stretches.clear();
+            stretchCount = 0;
+        }
         isRunning = !waiting.isEmpty() && offsetsLeft > 0 && clock.monotonicNs() - deadlineNs < 0;
         if (isRunning)
             scan(waiting.removeFirst())
                     .thenAccept(_ -> Shards.execute(shard, () -> scanNext(offsetsLeft - 1, deadlineNs)));
-        else scans.clear();
     }
 
     private Promise<Boolean> scan(PartitionLag lag) {
@@ -78,13 +90,23 @@ final class UnreadScans {
         if (position == null || position.scanStart() == UnreadPosition.NO_SCAN) return Promise.completed(false);
         long first = position.scanStart();
         long committed = position.stored().offset();
-        return scans.computeIfAbsent(
-                        new Start(position.partition(), first),
-                        start -> search.find(start.partition(), first, Long.MAX_VALUE))
+        return find(position.partition(), first).map(found -> {
+            boolean isCurrent = position.stored().offset() == committed && position.scanStart() == first;
+            if (isCurrent) store(lag.key(), position, position.onScanned(first, found));
+            return isCurrent;
+        });
+    }
+
+    private Promise<RecordSearch.Result> find(PartitionId partition, long first) {
+        var ofPartition = stretches.computeIfAbsent(partition, _ -> new TreeMap<>());
+        var before = ofPartition.floorEntry(first);
+        var known = before != null && first <= before.getValue().result.offset() ? before.getValue() : null;
+        if (known != null && known.pass == pass) return Promise.completed(known.result);
+        long stretchFirst = known == null ? first : known.first;
+        return search.find(partition, known == null ? first : known.result.offset(), Long.MAX_VALUE)
                 .map(found -> {
-                    boolean isCurrent = position.stored().offset() == committed && position.scanStart() == first;
-                    if (isCurrent) store(lag.key(), position, position.onScanned(first, found));
-                    return isCurrent;
+                    if (ofPartition.put(stretchFirst, new Stretch(stretchFirst, found, pass)) == null) stretchCount++;
+                    return found;
                 });
     }
 

@@ -81,6 +81,20 @@ class UnreadGaugesTest extends LagMonitorFixture {
     }
 
     @Test
+    void aLongStretchIsReadOnceForAllGroupsInIt() {
+        search = (_, first, _) -> {
+            scannedFrom.add(first);
+            if (first < 3) fixture.clock.advance(2_000);
+            return Promise.completed(new Result(Stop.END, 3));
+        };
+        for (int i = 0; i < 100; i++) commit("g" + i, 0, i % 3);
+        runRound();
+        runRound();
+
+        assertEquals(List.of(0L, 3L), scannedFrom);
+    }
+
+    @Test
     void slowScansTakeTurns() {
         search = (_, first, _) -> {
             scannedFrom.add(first);

@@ -317,7 +317,7 @@ public final class Inquiry {
             // a group that is beyond an open transaction reads uncommitted records
             if (position > stableEnds.getOrDefault(partition, end)) stableEnds.remove(partition);
             long overdueEnd = Math.min(fresh.getOrDefault(partition, end), stableEnds.getOrDefault(partition, end));
-            long overdue = Math.clamp(overdueEnd - position, 0, lag);
+            long overdue = Math.clamp(overdueEnd - empty.firstUnread(position), 0, lag);
             long recent = Math.max(0, end - lastHour.getOrDefault(partition, end));
             backlogs.add(new Backlog(probe.topic().name(), partition, position, lag, overdue, recent));
         }
