@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -163,7 +164,10 @@ class CostsScenario {
     void deletionsAndResetsAreCounted() {
         costs("topic view create @.v --from @ --where a\u00A0=1");
         commit("@.viewer", "@.v", 7);
-        assertCosts("topic delete @", "10 of 10 records", "@.g: 8 unread", "@.viewer: up to 3 unread records in @.v");
+        assertFalse(costs("topic delete @ --dry-run").contains("@.viewer: up to"), "the view hides all records");
+        costs("topic view create @.all --from @ --where NOT(a=1)");
+        commit("@.viewer", "@.all", 7);
+        assertCosts("topic delete @", "10 of 10 records", "@.g: 8 unread", "@.viewer: up to 3 unread records in @.all");
         assertCosts("topic view delete @.v", "@.viewer: 1 offset in @.v");
         assertCosts("topic delete-records @ --before 5", "5 of 10 records", "3 unread records");
         assertCosts("group reset-offsets @.g --to 9", "7 unread records in @ will be skipped");

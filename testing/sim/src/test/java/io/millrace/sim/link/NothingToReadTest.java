@@ -157,6 +157,23 @@ class NothingToReadTest {
         assertEquals(2, ((MemoryRecords) fetched.records()).records().iterator().next().offset());
     }
 
+    @Test
+    void aLinkThatCopiesAnOffsetAgainKeepsItsRange() {
+        var source = sites.start(1);
+        source.createTopic("m", 1);
+        var producer = source.producer("p");
+        source.write(producer, "m", 0, "a");
+        source.endTransaction(producer, true);
+        source.commit("g", "m", 0, 1);
+        site.link("l", source, "");
+        sites.runFor(2L * ROUNDS_MS);
+
+        for (int ms = 0; ms < ROUNDS_MS; ms += 500) {
+            assertEquals(new EmptyRange(1, 2), EmptyRangeField.read(stored()));
+            sites.runFor(500);
+        }
+    }
+
     private void run(SiteMember member) {
         for (int ms = 0; ms < ROUNDS_MS; ms += 1_000) {
             sites.await(member.heartbeat());
