@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An [EmptyRange] as a tagged field: two i64 and a boolean.
 ///
-/// It is in the records of committed offsets, and beside the [DeletedUnreadField] in the partitions of OffsetFetch.
+/// It is in the records of committed offsets, and beside the [DeletedUnreadField] in responses to OffsetFetch.
 /// A missing field stands for `NONE`. Kafka and older releases skip it.
 public final class EmptyRangeField {
     private static final int BYTES = 2 * Long.BYTES + 1;

@@ -6,9 +6,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What a group has yet to read in one partition, how near it is to losing records, and how many it has lost. These
-/// figures mostly equal the lag or are 0, so a gauge exists only from its first other value on. Used on the loop that
-/// coordinates the group.
+/// What a group has yet to read in one partition, how near it is to losing records, and how many it has lost.
+/// These figures mostly equal the lag or are 0, so a gauge exists only from its first other value on. Used on
+/// the loop that coordinates the group.
 final class UnreadGauges {
     private enum Figure {
         RECORDS(

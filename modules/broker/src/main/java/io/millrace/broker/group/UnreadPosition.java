@@ -8,15 +8,15 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import org.jspecify.annotations.Nullable;
 
-/// Where the records begin that a consumer group has yet to read in one partition, and from where a scan has to go on
-/// to find that out. Used on the loop that coordinates the group.
+/// Where the records begin that a consumer group has yet to read in one partition, and from where a scan
+/// has to go on to find that out. Used on the loop that coordinates the group.
 final class UnreadPosition {
     static final long NO_SCAN = -1;
 
-    /// A group that moves its offset in so many rounds in a row is not scanned: the result would be outdated at once.
+    /// A group that moves its offset in so many rounds in a row is not scanned: the result would be outdated.
     private static final int BUSY_ROUNDS = 2;
 
-    /// For so many rounds after a scan has reached the end, later offsets are taken to have nothing to read either.
+    /// For so many rounds after a scan has reached the end, later offsets are taken to be empty too.
     private static final int AT_END_ROUNDS = 2;
 
     private final PartitionId partition;
@@ -98,8 +98,8 @@ final class UnreadPosition {
         return mayBeProcessed(result) ? first + 1 : NO_SCAN;
     }
 
-    /// Whether the group seems to commit the offset of its last record: its members stay at a record that they could
-    /// have had when they committed. That is a guess, so the record is neither skipped nor deleted because of it.
+    /// Whether the group seems to commit the offset of its last record: its members stay at a record that they
+    /// could have had when they committed. That is a guess, so it neither skips nor deletes the record.
     private boolean mayBeProcessed(Result record) {
         return hasMembers
                 && !commitsNextOffset

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// Belongs to the loop that coordinates the groups.
 ///
 /// Invariant: one scan runs at a time, and groups in the same stretch share it. A scan goes on where the last scan
-/// has ended, and none follows once a record is found. What exceeds the limits of a pass comes first in the next pass.
+/// has ended, and none follows once a record is found. What exceeds the limits comes first in the next pass.
 final class UnreadScans {
 
     /// In one scan. A fetch looks at up to 4 MiB of a view.

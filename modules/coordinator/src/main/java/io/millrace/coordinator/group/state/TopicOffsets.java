@@ -119,7 +119,8 @@ final class TopicOffsets {
                 rows.get(row, EXPIRE_TIME) - 1,
                 new Uuid(rows.get(row, ID_HIGH) + baseIdHigh, rows.get(row, ID_LOW) + baseIdLow),
                 deleted == null ? DeletedUnread.NONE : deleted.getOrDefault(partition, DeletedUnread.NONE),
-                new EmptyRange(rows.get(row, EMPTY_FIRST), rows.get(row, EMPTY_END), rows.get(row, OFFSET_DELETED) > 0));
+                new EmptyRange(
+                        rows.get(row, EMPTY_FIRST), rows.get(row, EMPTY_END), rows.get(row, OFFSET_DELETED) > 0));
     }
 
     private void setDeleted(int partition, DeletedUnread count) {
