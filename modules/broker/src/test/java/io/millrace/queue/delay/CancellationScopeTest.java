@@ -46,8 +46,11 @@ class CancellationScopeTest extends DelayNodeTest {
     }
 
     private AppendResult write(int partition, LogRecord record) {
-        var result = fixture.orders(partition)
-                .append(new BatchBuilder().add(record).build(), new AppendOptions((short) -1, 10_000), () -> {});
+        return write(partition, new BatchBuilder().add(record));
+    }
+
+    private AppendResult write(int partition, BatchBuilder batch) {
+        var result = fixture.orders(partition).append(batch.build(), new AppendOptions((short) -1, 10_000), () -> {});
         fixture.runAll();
         return result.value();
     }
@@ -57,9 +60,13 @@ class CancellationScopeTest extends DelayNodeTest {
     }
 
     private AppendResult cancel(int partition, String scope) {
+        return write(partition, cancellation(scope));
+    }
+
+    private LogRecord cancellation(String scope) {
         var headers = List.of(
                 new LogRecord.Header(DueTime.CANCEL, null), new LogRecord.Header(DueTime.CANCEL_SCOPE, bytes(scope)));
-        return write(partition, new LogRecord(-1, fixture.clock.wallMs(), bytes(KEY), null, headers));
+        return new LogRecord(-1, fixture.clock.wallMs(), bytes(KEY), null, headers);
     }
 
     /// The partitions in which nothing waits.
@@ -121,5 +128,25 @@ class CancellationScopeTest extends DelayNodeTest {
         assertInstanceOf(AppendResult.Refused.class, cancel(OWN, "everywhere"));
         lostResponses = 1;
         assertInstanceOf(AppendResult.Refused.class, cancel(OWN, "topic"));
+    }
+
+    /// The first attempt has reached all other partitions, but not its own.
+    @Test
+    void aRetrySparesWhatWasWrittenSinceTheFirstAttempt() {
+        lostResponses = 1;
+        assertInstanceOf(AppendResult.Refused.class, append(0, cancellation("topic")));
+        remind(1);
+        restart();
+        assertInstanceOf(AppendResult.Appended.class, append(0, cancellation("topic")));
+        assertEquals(Set.of(0, 2, 3, 4, 5, 6, 7), cancelled());
+    }
+
+    @Test
+    void theSameSequenceNumberInAnotherPartitionIsNoRetry() {
+        append(0, cancellation("topic"));
+        remind(0);
+        remind(2);
+        write(1, new BatchBuilder().producer(PRODUCER, (short) 0, 0).add(cancellation("topic")));
+        assertEquals(PARTITIONS, cancelled().size());
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What stops other records does not stop a cancellation.
+/// What stops other records does not stop a cancellation, and a retry does not repeat it.
 class CancellationsTest extends DelayNodeTest {
     @BeforeEach
     void delayARecord() {
@@ -80,5 +80,17 @@ class CancellationsTest extends DelayNodeTest {
         assertRefused(Errors.INVALID_TIMESTAMP, cancellation(fixture.clock.wallMs() + 86_400_000));
         fixture.applyRecords(new DiskQuotaExceeded("orders", true));
         assertRefused(Errors.POLICY_VIOLATION, cancellation(fixture.clock.wallMs()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetryDoesNotCancelItsOwnRecord(boolean restarts) {
+        LogRecord[] batch = {cancellation(fixture.clock.wallMs()), record("a=2", "deliver-after", "1h"), record("b=3")};
+        lostResponses = 1;
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, batch);
+        assertInstanceOf(Appended.class, append(1, batch));
+        if (restarts) restart();
+        fixture.advanceTime(3_600_000);
+        assertEquals(List.of("b=3", "a=2"), visible());
     }
 }

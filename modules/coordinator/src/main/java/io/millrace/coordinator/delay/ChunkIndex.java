@@ -313,13 +313,24 @@ final class ChunkIndex {
     /// @param limit parts with this offset or later ones are kept
     /// @return the new beginning of the log
     long removeDone(long limit, long nowMs) {
-        for (var entry = chunks.firstEntry(); entry != null; entry = chunks.firstEntry()) {
-            var chunk = entry.getValue();
+        long start = firstNeeded(limit, nowMs);
+        chunks.headMap(start).clear();
+        return start;
+    }
+
+    private long firstNeeded(long limit, long nowMs) {
+        long start = chunks.isEmpty() ? end : chunks.firstKey();
+        for (var chunk : chunks.values()) {
+            if (!chunk.needsPrevious) start = chunk.first;
             boolean isNeeded = !chunk.isDone() || chunk.end > limit || !isOld(chunk, nowMs);
-            if (isNeeded || chunk.equals(open)) return chunk.first;
-            chunks.pollFirstEntry();
+            if (isNeeded || chunk.equals(open)) return start;
         }
         return end;
+    }
+
+    /// The log is deleted from this offset to its present end at once, or not at all.
+    void keepTogetherFrom(long offset) {
+        for (var chunk : chunks.tailMap(offset, false).values()) chunk.needsPrevious = true;
     }
 
     /// When the first record is due that is not loaded, or earlier.

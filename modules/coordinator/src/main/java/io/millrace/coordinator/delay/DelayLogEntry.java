@@ -2,6 +2,7 @@ package io.millrace.coordinator.delay;
 
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
@@ -27,10 +28,30 @@ public sealed interface DelayLogEntry {
 
     /// A batch of a producer, by which it is recognized if it is sent again.
     ///
-    /// @param producerId      -1 for none
+    /// @param producerId      -1 for none; lower if the batch [is forwarded][#isForwarded]
     /// @param isTransactional whether the records are delivered only if the transaction is committed
     /// @param codec           the compression, numbered as in the header of the batch
-    record SourceBatch(long producerId, short epoch, int baseSequence, boolean isTransactional, int codec) {}
+    record SourceBatch(long producerId, short epoch, int baseSequence, boolean isTransactional, int codec) {
+
+        /// The source of the cancellations that this batch brings from its own partition to another one. Sequence
+        /// numbers belong to a partition, so each pair of partitions has its own producer id. Releases that do not
+        /// know these ids take them for no producer.
+        public SourceBatch forwarded(int from, PartitionId to) {
+            if (producerId < 0) return this;
+            var route = ByteBuffer.allocate(3 * Long.BYTES + 2 * Integer.BYTES)
+                    .putLong(producerId)
+                    .putLong(to.topicId().getMostSignificantBits())
+                    .putLong(to.topicId().getLeastSignificantBits())
+                    .putInt(from)
+                    .putInt(to.index());
+            long id = Long.MIN_VALUE | (KeyHash.of(route.flip()).first() >>> 2);
+            return new SourceBatch(id, epoch, baseSequence, false, codec);
+        }
+
+        boolean isForwarded() {
+            return producerId < -1;
+        }
+    }
 
     /// A record that was copied to the end of the log.
     ///

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///    what is old enough to be forgotten.
 /// 2. A record is delivered only by a committed [Delivered] entry, which says in which batch. So a leader that
 ///    does not know whether the batch was written sends the same batch again, and the topic recognizes it.
+/// 3. A batch that its producer has sent before neither adds records nor cancels any.
 public final class DelaySchedule {
 
     /// For so long a batch is recognized if its producer sends it again.
@@ -72,8 +73,11 @@ public final class DelaySchedule {
     private boolean isReplaying = true;
     private boolean mayOverlap;
 
-    /// Whether the records of the present [Stored] entry are not delivered.
+    /// Whether the records of the present [Stored] entry have no effect.
     private boolean isIgnored;
+
+    /// If so, the offset of the earlier entry that shows it.
+    private long evidenceOffset;
 
     /// @param logId  identifies the log among all logs of the cluster
     /// @param memory shared with other logs
@@ -137,7 +141,13 @@ public final class DelaySchedule {
         var target = targets.get(stored.target());
         var offsets = new OffsetRange(offset + 1, offset + 1 + stored.count());
         chunks.addStored(offset, stored.source().codec());
-        isIgnored = !target.accept(stored, nowMs);
+        target.onStored(stored);
+        var earlier = targets.earlierBatches(stored, nowMs);
+        isIgnored = earlier != null && !earlier.add(stored.source());
+        if (earlier != null) {
+            if (isIgnored) evidenceOffset = earlier.lastOffset;
+            else earlier.lastOffset = offset;
+        }
         if (isIgnored) discards.add(new Discarded(target.id, offsets));
         else if (stored.source().isTransactional()) target.transactions.add(stored.source(), offsets);
     }
@@ -153,11 +163,15 @@ public final class DelaySchedule {
     }
 
     private void addDelayed(LogRecord record, long nowMs) {
+        if (isIgnored) {
+            // no later entry can undo a cancellation, so the next leader has to recognize the duplicate too
+            if (DueTime.isCancellation(record)) chunks.keepTogetherFrom(evidenceOffset);
+            return;
+        }
         var stored = entries.stored();
         var target = targets.get(stored.target());
         var key = record.key();
         if (DueTime.isCancellation(record) && key != null) {
-            // also if it was sent again: the next leader may not know the first one, and has to decide alike
             target.cancel(key, record.offset());
             loaded.removeIf(
                     target,
@@ -167,7 +181,6 @@ public final class DelaySchedule {
             chunks.addCancellation(record.offset());
             return;
         }
-        if (isIgnored) return;
         long original = entries.originalOf(record);
         if (target.isCancelled(record, original))
             discards.add(new Discarded(target.id, new OffsetRange(record.offset(), record.offset() + 1)));

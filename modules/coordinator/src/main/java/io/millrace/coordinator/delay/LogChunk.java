@@ -41,6 +41,9 @@ final class LogChunk {
     /// Whether the records are being copied to the end of the log.
     boolean isMoving;
 
+    /// Whether the log must not begin with this part.
+    boolean needsPrevious;
+
     /// The records that wait: loaded, in a transaction, or neither.
     private final BitSet waiting = new BitSet();
 

@@ -20,6 +20,9 @@ final class SourceBatches {
     /// When the producer has last stored records or ended a transaction.
     long lastUsedMs;
 
+    /// The offset of the last new batch in the log.
+    long lastOffset;
+
     /// Adds a batch; false if it was stored before, or came too late: its producer has gone on to another epoch, or
     /// its transaction has ended.
     boolean add(SourceBatch batch) {

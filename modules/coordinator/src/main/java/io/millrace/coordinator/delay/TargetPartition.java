@@ -8,7 +8,6 @@ import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -18,8 +17,7 @@ import java.util.stream.IntStream;
 /// are delivered at all.
 final class TargetPartition {
 
-    /// Repeated batches are recognized for the producers that wrote last. Any other one would have to repeat a much
-    /// older request.
+    /// See [RecentProducers].
     private static final int MAX_PRODUCERS = 2_000;
 
     /// A record in memory.
@@ -60,8 +58,7 @@ final class TargetPartition {
     final InFlightBatches batches = new InFlightBatches();
     final OpenTransactions transactions = new OpenTransactions();
 
-    /// The one that was used last is the last.
-    private final LinkedHashMap<Long, SourceBatches> producers = new LinkedHashMap<>();
+    final RecentProducers producers = new RecentProducers(MAX_PRODUCERS);
 
     /// The last cancellation of each key. [DelaySchedule] limits their number.
     private Map<KeyHash, Long> cancellations = new HashMap<>();
@@ -92,28 +89,16 @@ final class TargetPartition {
         this.number = number;
     }
 
-    /// Whether these records are new.
-    boolean accept(Stored stored, long nowMs) {
+    void onStored(Stored stored) {
         metadataIndex = Math.max(metadataIndex, stored.metadataIndex());
         codec = stored.source().codec();
-        if (stored.source().producerId() < 0 || !stored.replaced().isEmpty()) return true;
-        return batchesOf(stored.source().producerId(), nowMs).add(stored.source());
-    }
-
-    private SourceBatches batchesOf(long producer, long nowMs) {
-        var known = producers.remove(producer);
-        if (known == null) known = new SourceBatches();
-        known.lastUsedMs = nowMs;
-        producers.put(producer, known);
-        if (producers.size() > MAX_PRODUCERS) producers.pollFirstEntry();
-        return known;
     }
 
     /// The records that were written in a transaction which has ended.
     List<OpenBatch> endTransaction(TransactionEnded ended, long nowMs) {
         // after the marker of an administrator, the producer may go on in the same epoch
         int laterEpoch = ended.keepsEpoch() ? ended.firstLaterEpoch() - 1 : ended.firstLaterEpoch();
-        batchesOf(ended.producerId(), nowMs).onTransactionEnded(laterEpoch);
+        producers.use(ended.producerId(), nowMs).onTransactionEnded(laterEpoch);
         return transactions.end(ended.producerId(), ended.firstLaterEpoch());
     }
 
@@ -162,10 +147,7 @@ final class TargetPartition {
     void forgetOld(long firstWaiting, long nowMs) {
         batches.forgetIdleProducer();
         forgetCancellationsBefore(waiting == 0 ? Long.MAX_VALUE : firstWaiting);
-        for (var eldest = producers.firstEntry(); eldest != null; eldest = producers.firstEntry()) {
-            if (nowMs - eldest.getValue().lastUsedMs < ChunkIndex.KEPT_MS) break;
-            producers.pollFirstEntry();
-        }
+        producers.forgetIdle(nowMs);
     }
 
     /// The table of a map never shrinks, so the map is replaced.

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.delay;
 
+import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
@@ -8,15 +9,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The partitions to which the records of a log are delivered.
 final class TargetPartitions {
+
+    /// See [RecentProducers]. Each takes about 100 bytes.
+    private static final int MAX_FORWARDING_PRODUCERS = 10_000;
+
+    /// One cancellation can reach all partitions of its topic, so these producers have a limit of their own.
+    private final RecentProducers forwarding = new RecentProducers(MAX_FORWARDING_PRODUCERS);
 
     private final Map<PartitionId, TargetPartition> targets = new LinkedHashMap<>();
     private long nextNumber;
 
     TargetPartition get(PartitionId id) {
         return targets.computeIfAbsent(id, missing -> new TargetPartition(missing, nextNumber++));
+    }
+
+    /// The earlier batches of the producer of these records; null if its retries cannot be recognized.
+    @Nullable
+    SourceBatches earlierBatches(Stored stored, long nowMs) {
+        var source = stored.source();
+        if (source.isForwarded()) return forwarding.use(source.producerId(), nowMs);
+        if (source.producerId() < 0 || !stored.replaced().isEmpty()) return null;
+        return get(stored.target()).producers.use(source.producerId(), nowMs);
     }
 
     /// How many keys are cancelled.
@@ -49,6 +66,7 @@ final class TargetPartitions {
     ///
     /// @param firstWaiting no record before this offset waits
     void forgetOld(long firstWaiting, long nowMs) {
+        forwarding.forgetIdle(nowMs);
         targets.values().removeIf(target -> {
             target.forgetOld(firstWaiting, nowMs);
             return target.isEmpty();

@@ -220,6 +220,23 @@ class DelayScheduleTest extends DelayLogTest {
     }
 
     @Test
+    void aDuplicateCancelsNothingWhateverTheLeaderHasDeleted() {
+        replay();
+        var entry = new Stored(ORDERS, 1, new SourceBatch(6, (short) 0, 0, false, 0), 1, List.of());
+        var cancellation = List.of(CancellationSweepTest.cancellation(0));
+        write(entry, cancellation, NOW);
+        deliverOneChunk();
+        long later = NOW + 2 * ChunkIndex.KEPT_MS;
+        store(later);
+        write(entry, cancellation, NOW);
+        sweep();
+        replayFrom(schedule.deletableEnd(later));
+        assertEquals(1, offsets(deliver(later)).size());
+        write(assertNotNullEntry(schedule.takeConfirmations()), List.of(), later);
+        assertTrue(schedule.deletableEnd(later) > 300, "both batches are deleted together");
+    }
+
+    @Test
     void theTransactionsOfDeletedTopicsEnd() {
         replay();
         store(new SourceBatch(6, (short) 3, 0, true, 0), NOW, NOW);
@@ -320,7 +337,7 @@ class DelayScheduleTest extends DelayLogTest {
         var targets = new TargetPartitions();
         var orders = targets.get(ORDERS);
         var source = new SourceBatch(5, (short) 0, 0, false, 0);
-        assertTrue(orders.accept(new Stored(ORDERS, 1, source, 1, List.of()), NOW));
+        assertTrue(orders.producers.use(source.producerId(), NOW).add(source));
         long later = NOW + ChunkIndex.KEPT_MS;
         targets.forgetOld(0, later - 1);
         assertEquals(orders, targets.get(ORDERS), "the producer may repeat its batch");

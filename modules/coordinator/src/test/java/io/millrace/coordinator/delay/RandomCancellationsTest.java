@@ -18,9 +18,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -28,7 +30,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Cancellations, sweeps, moves, counts and transactions, with late commits, late reads and changing leaders.
+/// Cancellations, retries, sweeps, moves, counts and transactions, with late commits, late reads and changing
+/// leaders.
 class RandomCancellationsTest {
 
     private static final Uuid TOPIC = new Uuid(1, 2);
@@ -59,6 +62,11 @@ class RandomCancellationsTest {
         private final Map<Key, List<Long>> expected = new HashMap<>();
 
         private final List<Long> delivered = new ArrayList<>();
+        private final Set<SourceBatch> committed = new HashSet<>();
+
+        /// The batches that producers will send again, by the time of the retry.
+        private final Map<Long, Batch> retries = new HashMap<>();
+
         private DelaySchedule schedule = newSchedule();
         private long logStart;
         private long nowMs = NOW;
@@ -106,6 +114,9 @@ class RandomCancellationsTest {
                     else if (random.nextInt(4) == 0) count();
                 }
             }
+            if (random.nextInt(16) == 0) reschedule(target, random.nextInt(40));
+            var retry = retries.remove(nowMs);
+            if (retry != null) uncommitted.addLast(retry);
             if (!reads.isEmpty() && random.nextBoolean())
                 reads.remove(random.nextInt(reads.size())).run();
         }
@@ -116,6 +127,14 @@ class RandomCancellationsTest {
                 records.add(
                         LogRecord.of(DUE_MS + nextId++, key(random.nextInt(random.nextInt(20) == 0 ? 40 : 20)), VALUE));
             append(new Stored(target, 1, source, records.size(), List.of()), records);
+        }
+
+        private void reschedule(PartitionId target, int key) {
+            var source = new SourceBatch(Long.MAX_VALUE, (short) 0, nextId, false, 0);
+            var records = List.of(cancellation(key), LogRecord.of(DUE_MS + nextId++, key(key), VALUE));
+            append(new Stored(target, 1, source, records.size(), List.of()), records);
+            retries.put(nowMs + 2_000L * random.nextInt(40), uncommitted.getLast());
+            while (!uncommitted.isEmpty()) commit();
         }
 
         /// Commits the open transactions, also those whose earlier marker a leader has lost.
@@ -162,6 +181,7 @@ class RandomCancellationsTest {
                 for (long offset : entry.offsets())
                     delivered.add(log.get((int) offset).timestampMs());
             if (!(batch.entry() instanceof Stored stored)) return;
+            if (stored.source().producerId() >= 0 && !committed.add(stored.source())) return;
             if (!stored.replaced().isEmpty()) copies++;
             else for (var record : batch.records()) expect(new Key(stored.target(), record.key()), record);
         }

@@ -70,33 +70,29 @@ final class DelayedRecordWriter implements DelayedRecords {
         return topicCreator
                 .createInternal(caller, TopicNameRules.DELAYED_RECORDS)
                 .flatMap(code -> code == Errors.NONE
-                        ? cancelElsewhere(caller, target, source.codec(), records)
+                        ? cancelElsewhere(caller, target, source, records)
                         : Promise.completed(code))
                 .flatMap(code -> code == Errors.NONE
                         ? storeIn(caller, target, source, records, onPacked)
                         : Promise.completed(code));
     }
 
-    /// Comes first: a failure makes the producer repeat its batch, which would cancel the batch's own later
-    /// records if they were stored already. The sequence numbers of the producer mean nothing in other partitions.
-    private Promise<Errors> cancelElsewhere(Shard caller, PartitionId target, int codec, List<LogRecord> records) {
+    /// Comes first: after a failure, a producer without idempotence would store its records twice.
+    private Promise<Errors> cancelElsewhere(
+            Shard caller, PartitionId target, SourceBatch source, List<LogRecord> records) {
         var others = caller.image()
                 .topic(target.topicId())
                 .map(topic -> CancellationScope.of(caller.image(), topic, target.index())
                         .elsewhere(records))
                 .orElse(Map.of());
-        var source = new SourceBatch(-1, (short) -1, -1, false, codec);
         var limiter = new ConcurrencyLimiter(MAX_PARTITIONS_AT_A_TIME);
-        return Promise.allOf(
-                        others.entrySet(),
-                        other -> limiter.submit(
-                                () -> storeIn(
-                                        caller,
-                                        new PartitionId(target.topicId(), other.getKey()),
-                                        source,
-                                        other.getValue(),
-                                        () -> {}),
-                                () -> Errors.NOT_LEADER_OR_FOLLOWER))
+        return Promise.allOf(others.entrySet(), other -> {
+                    var id = new PartitionId(target.topicId(), other.getKey());
+                    var forwarded = source.forwarded(target.index(), id);
+                    return limiter.submit(
+                            () -> storeIn(caller, id, forwarded, other.getValue(), () -> {}),
+                            () -> Errors.NOT_LEADER_OR_FOLLOWER);
+                })
                 .map(codes -> codes.stream()
                         .filter(code -> code != Errors.NONE)
                         .findFirst()

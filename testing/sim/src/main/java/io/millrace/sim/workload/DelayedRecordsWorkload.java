@@ -1,9 +1,15 @@
 package io.millrace.sim.workload;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.config.TopicSettings;
+import io.millrace.model.record.DueTime;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.LogRecord.Header;
 import io.millrace.sim.InvariantViolation;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -11,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// An idempotent producer writes to a topic that delays all records. A consumer must get each of them once, and
-/// those that were acknowledged for certain.
+/// An idempotent producer writes to a topic with delays. Its batches mix delayed records, plain records, and
+/// cancellations of the key that it uses next. A consumer must get each record at most once, and those that were
+/// acknowledged for certain: only a cancellation that is applied twice would find a record.
 final class DelayedRecordsWorkload implements Workload {
 
     private static final int MAX_DELAY_MS = 4_000;
@@ -29,6 +36,11 @@ final class DelayedRecordsWorkload implements Workload {
     private final Map<Long, Long> offsets = new HashMap<>();
 
     private final Set<Long> acknowledged = new HashSet<>();
+    private final Set<Long> cancellations = new HashSet<>();
+
+    /// By partition, the key of the next records.
+    private final long[] keys = new long[MAX_PARTITIONS];
+
     private @Nullable IdempotentWriter producer;
     private long lastReadNs;
     private boolean isFinishing;
@@ -53,12 +65,35 @@ final class DelayedRecordsWorkload implements Workload {
     private void onCreated(TopicSpec spec, Uuid id) {
         var created = new TopicHistory(context.simulation(), spec, id);
         var writer = new RecordWriter(client, created, "producer of delayed records");
+        writer.setDecorator(this::withRandomKind);
         writer.start(true);
-        var started = new IdempotentWriter(client, writer, (recordIds, _) -> acknowledged.addAll(recordIds));
+        var started = new IdempotentWriter(client, writer, (recordIds, _) -> onAcknowledged(recordIds));
         started.start(() -> produce(started));
         for (int partition = 0; partition < spec.partitions(); partition++)
             read(partition, new PartitionCursor(client, created, partition, 0, true));
         producer = started;
+    }
+
+    private LogRecord withRandomKind(long recordId, int partition, LogRecord record) {
+        List<Header> headers =
+                switch (client.random().nextInt(8)) {
+                    case 0 -> cancelNextKey(recordId, partition, DueTime.OWN_PARTITION);
+                    case 1 -> cancelNextKey(recordId, partition, DueTime.WHOLE_TOPIC);
+                    case 2 -> List.of(new Header(DueTime.AFTER, UTF_8.encode("0s")));
+                    default -> List.of();
+                };
+        var key = UTF_8.encode(Long.toString(keys[partition]));
+        return new LogRecord(record.offset(), record.timestampMs(), key, record.value(), headers);
+    }
+
+    private List<Header> cancelNextKey(long recordId, int partition, String scope) {
+        cancellations.add(recordId);
+        keys[partition] = recordId;
+        return List.of(new Header(DueTime.CANCEL, null), new Header(DueTime.CANCEL_SCOPE, UTF_8.encode(scope)));
+    }
+
+    private void onAcknowledged(List<Long> recordIds) {
+        for (long recordId : recordIds) if (!cancellations.contains(recordId)) acknowledged.add(recordId);
     }
 
     private void schedule(int ms, Runnable work) {
