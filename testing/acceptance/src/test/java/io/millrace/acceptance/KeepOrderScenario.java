@@ -316,6 +316,16 @@ class KeepOrderScenario {
     }
 
     @Test
+    void aProducerThatHasNotNoticedAPlainGrowthKeepsItsPartitioner() {
+        assertSays(0, "topic alter @ --partitions 5 --config partitioner=murmur2");
+        writeAs("stale", key -> Partitioner.MURMUR2.partitionOf(key, 2), "all");
+        assertSays(0, "why @");
+
+        writeAs("shop", key -> Partitioner.CRC32.partitionOf(key, 2), "all");
+        assertSays(1, "why @", "client shop at 127.0.0.1 places them with crc32");
+    }
+
+    @Test
     void thePlanNamesTheProducersThatItDoesNotCover() {
         writeAs("odd", _ -> 0, "0");
         Await.until(

@@ -77,7 +77,10 @@ final class CheckedProduce {
         var quotas = context.quotas();
         if (quotas != null) user.setThrottledUntil(nowNs + quotas.pauseNs());
         for (var data : request.topicData()) check(data);
-        if (isRefused()) return awaitSplits(refuseAll());
+        // without a response, the client refreshes before it retries; the requests behind it must not overtake it
+        boolean isDropped = user.isClosed() && request.acks() != 0;
+        if (isDropped) context.suppressResponse();
+        if (isDropped || isRefused()) return awaitSplits(refuseAll());
         for (var batch : misplaced)
             batch.topic()
                     .setPartitionData(batch.topic().partitionData().stream()
@@ -94,10 +97,26 @@ final class CheckedProduce {
         var layout = writer.layout(image, topic);
         if (!layout.isEnforced() && PrivateTag.WRITTEN_AGAIN.isIn(request)) return;
         for (var partition : data.partitionData()) {
+            if (partition.index() < layout.count()) writer.onKnown(partition.index() + 1);
             boolean isSampled = writer.takeSample(nowNs);
             if (isSampled || layout.checksEveryKey()) check(data, partition, writer, layout);
             if (isSampled && writer.sample().hasKeys()) runtime.samples().remember(topic.id(), writer.sample());
         }
+        if (user.isStale(topic) && request.acks() != 0 && runtime.growing(context.shard()).isKnownFor(topic.id(), 0))
+            refreshStale(writer, topic);
+    }
+
+    /// The splits wait for this client, also if none of its keys has moved.
+    private void refreshStale(TopicWriter writer, Topic topic) {
+        if (user.library() == ClientLibrary.OLD_KAFKA_PYTHON) return;
+        if (user.library().refreshesOnDisconnect()) remind(topic);
+        else needsRefresh |= writer.takeRefusal();
+        writer.onKnown(topic.partitions().size());
+    }
+
+    private void remind(Topic topic) {
+        boolean isClosing = runtime.users(context.shard()).remind(context, topic);
+        if (isClosing && user.library() == ClientLibrary.OLD_LIBRDKAFKA) user.onClosed();
     }
 
     private void check(TopicProduceData topic, PartitionProduceData data, TopicWriter writer, KeyLayout layout) {
@@ -106,9 +125,10 @@ final class CheckedProduce {
         boolean onlyCancels = onlyCancels(batch, layout);
         if (onlyCancels
                 && Cancellations.haveScope(batch, runtime.node().codecs().reader())) return;
+        var cachedCounts = runtime.growing(context.shard()).plainGrowths().cachedCounts(layout.topic().id(), nowNs);
         var scanners = runtime.node().codecs().scanners();
         var scanner = scanners.take();
-        var placement = writer.sample().add(batch, data.index(), layout, scanner, nowNs);
+        var placement = writer.sample().add(batch, data.index(), layout, cachedCounts, scanner, nowNs);
         scanners.giveBack(scanner);
         // they have no order, but miss their records if their client hashes differently, which the sample shows
         if (onlyCancels) return;
@@ -148,8 +168,9 @@ final class CheckedProduce {
         boolean isLate =
                 topic.splits().find(partition, count).filter(Split::isOpen).isEmpty();
         if (user.library().refreshesOnDisconnect()) {
-            if (isLate || growing.isKnownFor(topic.id(), REMINDER_DELAY_NS))
-                runtime.users(context.shard()).remind(context, topic);
+            // this may be the retry of a request that another loop has dropped
+            if (user.library() == ClientLibrary.OLD_LIBRDKAFKA && user.ageNs(nowNs) < REMINDER_DELAY_NS) return;
+            if (isLate || growing.isKnownFor(topic.id(), REMINDER_DELAY_NS)) remind(topic);
         } else if (user.library() != ClientLibrary.OLD_KAFKA_PYTHON
                 && (isLate || growing.isKnownFor(topic.id(), REFUSAL_DELAY_NS))) {
             // KafkaJS would drop the records that it then has for a broker that has responded already

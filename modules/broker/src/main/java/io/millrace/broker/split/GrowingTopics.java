@@ -27,10 +27,15 @@ final class GrowingTopics {
     /// failed broker has not answered.
     private static final long RETRY_WINDOW_NS = Duration.ofSeconds(35).toNanos();
 
+    /// The time that the last of the [StaleWriters] has to connect again and repeat its request.
+    private static final long REFRESH_NS = Duration.ofSeconds(1).toNanos();
+
     private final Shard shard;
     private final SplitRuntime runtime;
     private final BrokerClients clients;
     private final Map<Uuid, Announcement> growing = new LinkedHashMap<>();
+    private final Map<Uuid, StaleWriters> staleWriters = new LinkedHashMap<>();
+    private final PlainGrowths plainGrowths = new PlainGrowths();
     private final Map<PartitionId, SplitLeader> leaders = new LinkedHashMap<>();
 
     /// When brokers were fenced without a shutdown, by id, until they are back.
@@ -48,11 +53,17 @@ final class GrowingTopics {
         for (var topic : delta.created()) if (topic.splits().isGrowing()) onGrown(topic);
         for (var change : delta.changed()) {
             var topic = change.now();
-            boolean hasGrown =
-                    topic.partitions().size() > change.before().partitions().size();
+            int from = change.before().partitions().size();
+            boolean hasGrown = topic.partitions().size() > from;
+            if (hasGrown && topic.splits().find(0, from).isEmpty())
+                plainGrowths.add(topic.id(), from, runtime.node().clock().monotonicNs());
             if (topic.splits().isGrowing() && (hasGrown || !growing.containsKey(topic.id()))) onGrown(topic);
         }
         if (delta.nodesChanged()) noteFailures(before);
+    }
+
+    PlainGrowths plainGrowths() {
+        return plainGrowths;
     }
 
     /// Completes when clients may get the metadata of the topics that `isWanted`.
@@ -87,6 +98,7 @@ final class GrowingTopics {
     private void onGrown(Topic topic) {
         var announcement = new Announcement(shard.image().index());
         var earlier = growing.put(topic.id(), announcement);
+        staleWriters.put(topic.id(), runtime.users(shard).staleWriters(topic));
         if (earlier != null) announcement.whenMade().thenAccept(_ -> earlier.make());
 
         // a node that starts later has nobody to wait for
@@ -103,6 +115,7 @@ final class GrowingTopics {
             if (topic.isPresent()) tick(topic.get(), Objects.requireNonNull(growing.get(id)));
             else Objects.requireNonNull(growing.remove(id)).make();
         }
+        staleWriters.keySet().retainAll(growing.keySet());
         List.copyOf(leaders.values()).forEach(SplitLeader::releaseWaiting);
         leaders.entrySet()
                 .removeIf(entry -> !entry.getValue().isCurrent()
@@ -113,7 +126,14 @@ final class GrowingTopics {
 
     private void tick(Topic topic, Announcement announcement) {
         announcement.onTick(TICK_NS, shard, clients);
+        var stale = Objects.requireNonNull(staleWriters.get(topic.id()));
+        if (!stale.isEmpty()) runtime.hold(shard, topic, REFRESH_NS);
         if (!isKnownFor(topic.id(), 0)) return;
+        stale.onTick(
+                topic,
+                announcement.ageNs(),
+                shard.image().brokers().size() > 1,
+                runtime.node().clock().monotonicNs());
         if (announcement.ageNs() == 0)
             runtime.hold(shard, topic, runtime.users(shard).announce(topic));
         if (!isWritable(topic.id())) return;

@@ -77,8 +77,15 @@ final class KeySample {
         return client;
     }
 
-    synchronized Placement add(RecordBatch batch, int partition, KeyLayout layout, RecordScanner scanner, long nowNs) {
-        var scan = new Scan(partition, layout);
+    /// @param cachedCounts see [PlainGrowths#cachedCounts]
+    synchronized Placement add(
+            RecordBatch batch,
+            int partition,
+            KeyLayout layout,
+            List<Integer> cachedCounts,
+            RecordScanner scanner,
+            long nowNs) {
+        var scan = new Scan(partition, layout, cachedCounts);
         long maxBytes =
                 SAMPLED_BYTES + (layout.checksEveryKey() ? (long) batch.sizeBytes() * MAX_COMPRESSION_RATIO : 0);
         try {
@@ -133,6 +140,11 @@ final class KeySample {
         return keys > 0;
     }
 
+    /// Whether splits can keep the order of its keys.
+    synchronized boolean hasOrderedKeys() {
+        return keys > 0 && !isUnacknowledged && likeliest() >= 0;
+    }
+
     synchronized long sampledNs() {
         return sampledNs;
     }
@@ -149,13 +161,15 @@ final class KeySample {
     private final class Scan implements RecordScanner.KeyVisitor {
         private final int partition;
         private final KeyLayout layout;
+        private final List<Integer> cachedCounts;
         private final int[] lowestCounts = new int[runs.length];
         private AppendResult.@Nullable RecordError misplaced;
         private AppendResult.@Nullable RecordError movedOrMisplaced;
 
-        Scan(int partition, KeyLayout layout) {
+        Scan(int partition, KeyLayout layout, List<Integer> cachedCounts) {
             this.partition = partition;
             this.layout = layout;
+            this.cachedCounts = cachedCounts;
             Arrays.fill(lowestCounts, layout.count());
         }
 
@@ -165,8 +179,9 @@ final class KeySample {
             for (int i = 0; i < runs.length; i++) {
                 long hash = candidates.get(i).hash(key);
                 int count = layout.countFor(hash, partition);
-                runs[i] = count == KeyLayout.MISPLACED ? 0 : runs[i] + 1;
-                if (count != KeyLayout.MISPLACED) explained[i]++;
+                boolean isExplained = count != KeyLayout.MISPLACED || fitsCachedCount(hash);
+                runs[i] = isExplained ? runs[i] + 1 : 0;
+                if (isExplained) explained[i]++;
                 if (count != KeyLayout.MISPLACED) lowestCounts[i] = Math.min(lowestCounts[i], count);
                 if (!layout.isEnforced() || candidates.get(i) != layout.declared() || count == layout.count()) continue;
                 if (movedOrMisplaced == null) movedOrMisplaced = error(index, candidates.get(i), hash);
@@ -174,6 +189,11 @@ final class KeySample {
                     misplaced = error(index, candidates.get(i), hash);
             }
             return index < SAMPLED_KEYS || layout.checksEveryKey();
+        }
+
+        private boolean fitsCachedCount(long hash) {
+            for (int count : cachedCounts) if (hash % count == partition) return true;
+            return false;
         }
 
         private AppendResult.RecordError error(int index, Partitioner declared, long hash) {

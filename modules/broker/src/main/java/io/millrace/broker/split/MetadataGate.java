@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -40,9 +41,13 @@ record MetadataGate(SplitRuntime runtime, ApiHandler<MetadataRequestData, Metada
         boolean mayProduce = request.allowAutoTopicCreation() && TopicUsers.hasOwnConnection(context);
         // an idle producer may send nothing else on this connection
         if (mayProduce) named.forEach(runtime.users(context.shard()).of(context)::onUsed);
+        Predicate<Uuid> isAsked = id -> request.topics() == null || named.contains(id);
+        if (TopicUsers.hasOwnConnection(context) && (request.topics() == null || !named.isEmpty()))
+            runtime.users(context.shard())
+                    .of(context)
+                    .onMetadata(context.image(), isAsked, runtime.node().clock().monotonicNs());
         return whenCurrent(context, mayProduce ? named : Set.of(), MAX_RETRIES)
-                .flatMap(_ -> runtime.growing(context.shard())
-                        .whenAnnounced(id -> request.topics() == null || named.contains(id)))
+                .flatMap(_ -> runtime.growing(context.shard()).whenAnnounced(isAsked))
                 .flatMap(_ -> handler.handle(context, request));
     }
 

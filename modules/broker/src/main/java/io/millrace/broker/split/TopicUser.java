@@ -3,10 +3,12 @@ package io.millrace.broker.split;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.activity.ClientIdentity;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -17,18 +19,25 @@ final class TopicUser {
     /// topic.
     private static final int MAX_TOPICS = 64;
 
+    /// librdkafka asks for the metadata of its topics every five minutes, on any of its connections.
+    private static final long REFRESH_INTERVAL_NS = Duration.ofSeconds(305).toNanos();
+
     private final ClientIdentity client;
     private final ClientLibrary library;
+    private final long createdNs;
     private final Set<Uuid> topics = new HashSet<>();
     private final SequencedMap<Uuid, TopicWriter> writers = new LinkedHashMap<>();
     private final RefusedBatches refused = new RefusedBatches();
     private boolean mustStayOpen;
+    private boolean isClosed;
     private long throttledUntilNs;
+    private @Nullable Long refreshedNs;
 
     TopicUser(ClientIdentity client, long nowNs) {
         this.client = client;
         this.library = ClientLibrary.of(client);
         this.mustStayOpen = !library.survivesDisconnect();
+        this.createdNs = nowNs;
         this.throttledUntilNs = nowNs;
     }
 
@@ -38,6 +47,10 @@ final class TopicUser {
 
     ClientLibrary library() {
         return library;
+    }
+
+    long ageNs(long nowNs) {
+        return nowNs - createdNs;
     }
 
     RefusedBatches refused() {
@@ -50,6 +63,35 @@ final class TopicUser {
 
     boolean uses(Uuid topic) {
         return topics.size() > MAX_TOPICS || topics.contains(topic);
+    }
+
+    /// The client gets the metadata of the topics that `isAsked`.
+    void onMetadata(ClusterImage image, Predicate<Uuid> isAsked, long nowNs) {
+        refreshedNs = nowNs;
+        writers.forEach((id, writer) -> {
+            if (isAsked.test(id))
+                image.topic(id).ifPresent(topic -> writer.onKnown(topic.partitions().size()));
+        });
+    }
+
+    /// Whether the client may have used this connection for its last refresh.
+    boolean hasRefreshedHere(long nowNs) {
+        return refreshedNs != null && nowNs - refreshedNs < REFRESH_INTERVAL_NS;
+    }
+
+    /// Whether it is among the [StaleWriters] of a topic.
+    boolean isStale(Topic topic) {
+        var writer = library.missesGrowthWhenIdle() ? writers.get(topic.id()) : null;
+        return writer != null && writer.isStale(topic);
+    }
+
+    /// The connection is closed, or takes no more records until it is.
+    void onClosed() {
+        isClosed = true;
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     /// Closing the connection would lose records or locks.

@@ -49,6 +49,7 @@ final class TopicUsers {
         user = new TopicUser(identity(context), clock.monotonicNs());
         byConnection.put(connection, user);
         context.connectionState().addCleanup(() -> byConnection.remove(connection));
+        context.connectionState().addCleanup(user::onClosed);
         return user;
     }
 
@@ -61,20 +62,32 @@ final class TopicUsers {
             var user = entry.getValue();
             if (!user.uses(topic.id())) continue;
             pauseNs = Math.max(pauseNs, user.pauseNs(clock.monotonicNs()));
-            if (!user.mustStayOpen()) entry.getKey().askToReconnect(reason(topic));
+            if (!user.mustStayOpen() && !user.isStale(topic)) entry.getKey().askToReconnect(reason(topic));
         }
         return pauseNs;
     }
 
     /// The same for a client that still sends moved keys, perhaps because it was not connected then.
-    void remind(RequestContext context, Topic topic) {
+    ///
+    /// @return whether the connection is being closed
+    boolean remind(RequestContext context, Topic topic) {
         var client = of(context).client();
         long nowNs = clock.monotonicNs();
         var lastNs = remindedNs.get(client);
-        if (lastNs != null && nowNs - lastNs < REMINDER_INTERVAL_NS) return;
+        if (lastNs != null && nowNs - lastNs < REMINDER_INTERVAL_NS && !of(context).isStale(topic)) return false;
         remindedNs.putLast(client, nowNs);
         if (remindedNs.size() > MAX_CLIENTS) remindedNs.pollFirstEntry();
         context.connection().askToReconnect(reason(topic));
+        return true;
+    }
+
+    /// For a topic that has just grown.
+    StaleWriters staleWriters(Topic topic) {
+        var stale = new LinkedHashMap<Connection, TopicUser>();
+        byConnection.forEach((connection, user) -> {
+            if (user.isStale(topic)) stale.put(connection, user);
+        });
+        return new StaleWriters(stale);
     }
 
     static String reason(Topic topic) {

@@ -22,10 +22,14 @@ final class TopicWriter {
     /// The number of partitions that the topic had when this connection was last refused.
     private int refusedAtCount;
 
+    /// The client knows of at least so many partitions, or has been made to ask.
+    private int knownCount;
+
     TopicWriter(KeySample sample, KeyLayout layout, long imageIndex) {
         this.sample = sample;
         this.layout = layout;
         this.imageIndex = imageIndex;
+        this.knownCount = layout.count();
     }
 
     KeySample sample() {
@@ -55,5 +59,17 @@ final class TopicWriter {
         boolean isFirst = refusedAtCount != layout.count();
         refusedAtCount = layout.count();
         return isFirst;
+    }
+
+    void onKnown(int count) {
+        knownCount = Math.max(knownCount, count);
+    }
+
+    /// Whether it has keys to keep in order, and has given no sign of knowing the topic's last growth in key order.
+    boolean isStale(Topic topic) {
+        return knownCount < topic.partitions().size()
+                && topic.splits().isGrowing()
+                && knownCount <= topic.splits().growths().getLast().from()
+                && sample.hasOrderedKeys();
     }
 }

@@ -69,7 +69,9 @@ record KeyCauses(String topic, KeyWriters writers, long nowMs) {
                         ? new Cause(
                                 Cause.Kind.OPEN_SPLIT,
                                 summary,
-                                "A writable leader seals it after split.quiet.ms without a moved key, or 35 seconds after a broker has failed. This shows the splits:",
+                                "A writable leader seals it after split.quiet.ms without a moved key, or 35 seconds after a broker has failed."
+                                        + " It also waits for idle producers that have not noticed the growth, which its log names:"
+                                        + " restart them, or give up their order with split.timeout.ms=0. This shows the splits:",
                                 describeCommand())
                         : new Cause(
                                 Cause.Kind.OPEN_SPLIT,

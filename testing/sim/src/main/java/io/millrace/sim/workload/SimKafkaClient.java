@@ -30,6 +30,7 @@ public final class SimKafkaClient {
     private final ClientMetadata metadata;
     private @Nullable LateRequests delayedRequests;
     private String software = "";
+    private String softwareVersion = "";
     private Runnable onDisconnect = () -> {};
 
     /// @param host  a host without a process
@@ -123,7 +124,13 @@ public final class SimKafkaClient {
 
     /// From now on, connections begin with the name of a library, and report their end.
     public void imitate(String library, Runnable listener) {
+        imitate(library, "1", listener);
+    }
+
+    /// The same for a certain version of the library.
+    public void imitate(String library, String version, Runnable listener) {
         software = library;
+        softwareVersion = version;
         onDisconnect = listener;
     }
 
@@ -132,14 +139,16 @@ public final class SimKafkaClient {
         connection.whenEnded().thenAccept(_ -> onDisconnect.run());
         if (!software.isEmpty())
             connection.send(
-                    new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"),
+                    new ApiVersionsRequestData()
+                            .setClientSoftwareName(software)
+                            .setClientSoftwareVersion(softwareVersion),
                     (short) 3,
                     10_000);
         return connection;
     }
 
     /// Closes all connections, as the system does when a process ends. Must be called on the client's event loop.
-    void disconnect() {
+    public void disconnect() {
         connections.values().forEach(KafkaClientConnection::close);
         connections.clear();
     }

@@ -2,6 +2,7 @@ package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Split;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The producers' side of a growth from one partition to two.
@@ -79,6 +81,53 @@ class SplitSealingTest {
         assertTrue(split(site).isOpen());
         assertEquals(3, sealed(site).offset());
         assertEquals(1, split(site).lateBatches());
+    }
+
+    /// Returns a client that has written `record` before the growth, and has been idle for a minute since.
+    private SiteClient idleDuringGrowth(TestSite site, String library, String version, String record) {
+        site.createTopic("t", 1, "split.timeout.ms=90000");
+        var client = new SiteClient(site.site, 5_000);
+        client.kafka.imitate(library, version, () -> {});
+        assertEquals(Errors.NONE, sendOnce(client, 1, record));
+        site.growInOrder("t", 2);
+        sites.runFor(60_000);
+        return client;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"confluent-kafka-python, 2.0.2-rdkafka-2.0.2", "confluent-kafka-go, 1.9.2", "sarama, 1.45.0"})
+    void aSplitWaitsForAnIdleProducerThatCannotBeTold(String library, String version) {
+        var site = sites.start(1);
+        var client = idleDuringGrowth(site, library, version, MOVED_BY_CRC);
+        assertTrue(split(site).isOpen());
+
+        assertNotEquals(Errors.NONE, sendOnce(client, 2, MOVED_BY_CRC), "a failure makes it refresh");
+        assertEquals(Errors.NONE, sendOnce(client, 2, MOVED_BY_CRC));
+        assertEquals(2, sealed(site).offset());
+        assertFalse(split(site).isFinal());
+        assertEquals(0, split(site).lateBatches());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"refresh", "disconnect", "timeout"})
+    void theWaitForAnIdleProducerEnds(String event) {
+        var site = sites.start(1);
+        var client = idleDuringGrowth(site, "librdkafka", "2.8.0", MOVED_BY_CRC);
+        if (event.equals("refresh")) askNode(client, 1, "t");
+        if (event.equals("disconnect")) client.kafka.schedule(1, client.kafka::disconnect);
+        assertEquals(event.equals("timeout"), sealed(site).isFinal());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "apache-kafka-java, 2.8.2, k=v",
+        "confluent-kafka-python, 2.0.2-rdkafka-2.10.0, k=v",
+        "librdkafka, 2.0.2, without a key"
+    })
+    void otherIdleProducersHoldNoSplit(String library, String version, String record) {
+        var site = sites.start(1);
+        idleDuringGrowth(site, library, version, record);
+        assertFalse(split(site).isOpen());
     }
 
     @Test
@@ -184,10 +233,13 @@ class SplitSealingTest {
     }
 
     private Outcome<MetadataResponseData> askThirdNode(TestSite site, String topic) {
+        return askNode(client(site, ""), 3, topic);
+    }
+
+    private Outcome<MetadataResponseData> askNode(SiteClient client, int node, String topic) {
         var request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(topic)));
-        return sites.await(client(site, "")
-                .router
-                .send(new RequestRouter.Broker(3), request, 12, MetadataResponseData::errorCode, false));
+        return sites.await(
+                client.router.send(new RequestRouter.Broker(node), request, 12, MetadataResponseData::errorCode, false));
     }
 
     @Test
