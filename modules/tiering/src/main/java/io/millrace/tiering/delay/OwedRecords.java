@@ -13,6 +13,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
@@ -21,9 +22,11 @@ import io.millrace.tiering.format.ChunkContent;
 import io.millrace.wire.KafkaRecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -39,6 +42,9 @@ public final class OwedRecords {
 
     /// By how much the clocks of nodes may differ.
     private static final long CLOCK_MARGIN_MS = 60_000;
+
+    /// A duplicate that is further from the start of a copy is recognized only by its original.
+    private static final int MAX_DISCARDED_OFFSETS = 1 << 24;
 
     /// Takes the owed records of one batch, with the offsets that they have in the copy.
     public interface Sink {
@@ -68,6 +74,9 @@ public final class OwedRecords {
     /// The records whose commits are given up: the end of each range by its first offset.
     private final TreeMap<Long, Long> undone = new TreeMap<>();
 
+    /// The offsets of [DelayLogEntry.Discarded] records, counted from the start of the copy.
+    private final BitSet discarded = new BitSet();
+
     private final DelaySchedule schedule = new DelaySchedule(0, new DueRecordMemory(1));
     private final Map<PartitionId, UndeliveredRecords> undelivered = new HashMap<>();
 
@@ -96,9 +105,23 @@ public final class OwedRecords {
             return forEachBatch(found.get(), batch -> {
                 if (batch.entry() instanceof Delivered entry && isCovered(entry))
                     lastDelivered.put(entry.target(), batch.offset());
+                if (batch.entry() instanceof DelayLogEntry.Discarded entry)
+                    for (long offset = entry.records().first(); offset < entry.records().end(); offset++)
+                        bitOf(offset).ifPresent(discarded::set);
                 return Task.done();
             });
         });
+    }
+
+    private OptionalInt bitOf(long offset) {
+        long bit = offset - intact.getFirst().offsets().first();
+        return bit >= 0 && bit < MAX_DISCARDED_OFFSETS ? OptionalInt.of((int) bit) : OptionalInt.empty();
+    }
+
+    /// Unlike the log, a copy may begin between a batch and its duplicate. Only duplicates have their cancellations
+    /// discarded.
+    private boolean isDiscardedCancellation(LogRecord record) {
+        return DueTime.isCancellation(record) && bitOf(record.offset()).stream().anyMatch(discarded::get);
     }
 
     private boolean isCovered(Delivered entry) {
@@ -108,6 +131,7 @@ public final class OwedRecords {
     }
 
     private Task<?> replay(Batch batch) {
+        if (batch.records().stream().anyMatch(this::isDiscardedCancellation)) return Task.done();
         if (batch.entry() instanceof Delivered entry && !isRestored(entry, batch)) return Task.done();
         if (batch.entry() instanceof Stored entry && entry.source().isTransactional())
             open.computeIfAbsent(new Transaction(entry.target(), entry.source().producerId()), _ -> new ArrayList<>())

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -106,8 +107,12 @@ final class ModelCluster implements ClusterClient {
 
     /// @return the offset of the entry
     long appendDelayed(DelayLogEntry entry, long... values) {
+        return appendDelayed(entry, LongStream.of(values).mapToObj(value -> LogRecord.of(value, null, null)).toList());
+    }
+
+    long appendDelayed(DelayLogEntry entry, List<LogRecord> records) {
         var builder = new BatchBuilder().add(DelayLogCodec.encode(entry, backup.wallMs()));
-        for (long value : values) builder.add(LogRecord.of(value, null, null));
+        records.forEach(builder::add);
         var batch = new RecordBatch(builder.build(), 0);
         batch.setBaseOffsetAndEpoch(delayLogEnd, 0);
         delayLog.add(batch);

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DelayProducers;
+import io.millrace.model.record.LogRecord;
 import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.wire.KafkaRecordReader;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,5 +99,19 @@ class RestoredDelaysTest {
         assertLinesMatch(
                 List.of("the store lacks a part of the log of delayed records.*"),
                 cluster.restore().findings().warnings());
+    }
+
+    @Test
+    void aDuplicateCancelsNothingThoughTheCopyLacksItsOriginal() {
+        var key = ByteBuffer.allocate(1);
+        var cancellation = new LogRecord(-1, 1, key, null, List.of(new LogRecord.Header("deliver-cancel", null)));
+        long entry = 0;
+        for (var record : List.of(LogRecord.of(1, key, null), cancellation)) {
+            var source = new DelayLogEntry.SourceBatch(5, (short) 0, sequence++, false, 0);
+            entry = cluster.appendDelayed(new DelayLogEntry.Stored(orders.id, 0, source, 1, List.of()), List.of(record));
+        }
+        cluster.appendDelayed(new DelayLogEntry.Discarded(orders.id, new OffsetRange(entry + 1, entry + 2)));
+        cluster.backUp();
+        assertEquals(Map.of("orders", 1L), cluster.restore().findings().delayedRecords());
     }
 }
