@@ -142,6 +142,20 @@ tests:
       - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceQuorumIsFar",alertstate="firing"})'}
       - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: errors that healthy clients get
+    interval: 1m
+    input_series:
+      - series: 'millrace_request_errors_total{instance="n1",api="JoinGroup",error="MEMBER_ID_REQUIRED"}'
+        values: '0+1x20'
+      - series: 'millrace_requests_total{instance="n1",api="JoinGroup"}'
+        values: '0+2x20'
+      - series: 'millrace_request_errors_total{instance="n1",api="DescribeAcls",error="SECURITY_DISABLED"}'
+        values: '0+2x20'
+      - series: 'millrace_requests_total{instance="n1",api="DescribeAcls"}'
+        values: '0+2x20'
+    promql_expr_test:
+      - {eval_time: 20m, expr: 'count(ALERTS{alertname="MillraceRefusesRequests"})'}
+
   - name: MillraceRefusesRequests
     interval: 1m
     input_series:
