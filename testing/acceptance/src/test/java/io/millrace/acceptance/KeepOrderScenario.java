@@ -26,6 +26,9 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
@@ -171,7 +174,7 @@ class KeepOrderScenario {
     }
 
     @Test
-    void aDelayedRecordThatReachesItsParentAfterTheSplitIsCounted() throws IOException {
+    void aDelayedRecordThatReachesItsParentAfterTheSplitIsCounted() {
         assertSays(0, "topic alter @ --config delivery.delay=on --config partitioner=murmur2");
         // its transaction keeps a record waiting for as long as the test needs
         try (var producer = broker.producer(Map.of("transactional.id", topic))) {
@@ -191,10 +194,37 @@ class KeepOrderScenario {
                 "the records",
                 () -> api.get("topics/" + topic + "/messages").path("messages").size() == KEYS);
 
+        Await.until("a late batch", () -> lateBatches() > 0);
+    }
+
+    @Test
+    void aLateBatchThatIsSentAgainCountsOnce() throws IOException {
+        assertSays(0, GROW + " --config split.timeout.ms=0 --config partitioner=murmur2");
+        awaitSplits("final");
+        var moved = forEachKey("KEY")
+                .lines()
+                .filter(key -> Partitioner.MURMUR2.partitionOf(StandardCharsets.UTF_8.encode(key), 4) == 2)
+                .findFirst()
+                .orElseThrow();
+        var record = new SimpleRecord(System.currentTimeMillis(), Utils.utf8(moved), Utils.utf8("1"));
+        try (var rpc = RawConnection.connect(broker)) {
+            for (int sequence : List.of(0, 1, 1, 0)) {
+                var batch = MemoryRecords.withIdempotentRecords(Compression.NONE, 0, (short) 0, sequence, record);
+                assertEquals(sequence, BatchRequests.send(rpc, topic, 0, batch).baseOffset());
+            }
+        }
+
+        assertEquals(2, lateBatches());
+    }
+
+    private double lateBatches() throws IOException {
+        var name = "millrace_late_batches_total{topic=\"%s\"} ".formatted(topic);
         try (var in = broker.httpUri("/metrics").toURL().openStream()) {
-            var late = "millrace_late_batches_total{topic=\"%s\"} ".formatted(topic);
-            var page = Utils.utf8(in.readAllBytes());
-            assertTrue(page.contains(late) && !page.contains(late + "0"));
+            return Utils.utf8(in.readAllBytes())
+                    .lines()
+                    .filter(line -> line.startsWith(name))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                    .sum();
         }
     }
 

@@ -260,9 +260,7 @@ final class CheckedProduce {
             if (!isCovered)
                 RefusedAfterAppendField.write(
                         refuse(result, Errors.NOT_LEADER_OR_FOLLOWER, "the leader has changed"), context.version());
-            if (split(id, keys)
-                    .filter(split -> split.isFinal() && split.isPassedAt(offset))
-                    .isPresent()) runtime.countLate(topic, 1);
+            split(id, keys).filter(Split::isFinal).ifPresent(split -> runtime.countIfLate(topic, split, offset));
             return isCovered;
         });
     }

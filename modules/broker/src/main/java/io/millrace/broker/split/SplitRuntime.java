@@ -16,7 +16,10 @@ import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.wire.PrivateTag;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -41,6 +44,9 @@ public final class SplitRuntime {
     private final PerShard<TopicUsers> users;
     private final PerShard<GrowingTopics> growing;
 
+    /// The offset of the last late batch that this node has counted in each parent. All event loops share it.
+    private final Map<PartitionId, AtomicLong> lastLateOffsets = new ConcurrentHashMap<>();
+
     public SplitRuntime(ShardContext node, Shards shards, Quorum quorum, DelayedQueries delayed) {
         this.node = node;
         this.shards = shards;
@@ -59,6 +65,8 @@ public final class SplitRuntime {
         if (before.index() == 0 && shard.image().index() > 0) new ConflictGauges(shard, node, samples).update();
         for (var topic : delta.deleted())
             if (!topic.splits().isEmpty()) node.metrics().remove(LATE_BATCHES, "topic", topic.name());
+        for (var topic : delta.deleted())
+            for (var split : topic.splits().all()) lastLateOffsets.remove(new PartitionId(topic.id(), split.parent()));
         for (var topic : delta.created()) countLate(topic, 0);
         for (var change : delta.changed())
             countLate(change.now(), Math.max(0, lateBatches(change.now()) - lateBatches(change.before())));
@@ -75,8 +83,7 @@ public final class SplitRuntime {
             if (PrivateTag.ONLY_DUPLICATES.isIn(request)) return handler.handle(context, request);
             if (!ConnectionState.isNode(context.connection()) || PrivateTag.RELAYED.isIn(request))
                 return new CheckedProduce(this, context, request).handle(handler);
-            new LateDeliveries(this, context.image()).count(request);
-            return handler.handle(context, request);
+            return new LateDeliveries(this, context.image()).count(request, () -> handler.handle(context, request));
         };
     }
 
@@ -124,7 +131,15 @@ public final class SplitRuntime {
         shards.collect(caller, owner -> growing(owner).hold(topic, pauseNs), () -> false);
     }
 
-    void countLate(Topic topic, long batches) {
+    /// Counts a batch with moved keys if it lies behind a split that it cannot open again. A retry has the offset of
+    /// its original, and is not counted.
+    void countIfLate(Topic topic, Split split, long offset) {
+        if (!split.isPassedAt(offset)) return;
+        var last = lastLateOffsets.computeIfAbsent(new PartitionId(topic.id(), split.parent()), _ -> new AtomicLong(-1));
+        if (last.getAndAccumulate(offset, Math::max) < offset) countLate(topic, 1);
+    }
+
+    private void countLate(Topic topic, long batches) {
         if (!topic.splits().isEmpty())
             node.metrics()
                     .counter(
