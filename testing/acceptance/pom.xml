@@ -44,6 +44,7 @@
     </dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>checker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>io.millrace</groupId><artifactId>cli</artifactId><version>${project.version}</version>
