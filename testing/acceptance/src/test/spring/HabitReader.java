@@ -24,7 +24,7 @@ import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 
-/// Consumers of the Java client and listeners of Spring Kafka for `HabitReaders`, which describes input and output.
+/// Java consumers and listeners of Spring Kafka for `HabitReaders`, which describes input and output.
 public final class HabitReader {
 
     private final Map<String, String> options = new HashMap<>();

@@ -4,7 +4,7 @@ import io.millrace.checker.readers.ReaderHabit;
 import java.util.List;
 import java.util.Map;
 
-/// Runs real consumers with a [ReaderHabit] each, in one process for Java and Spring Kafka, and one for librdkafka.
+/// Runs real consumers with a [ReaderHabit] each: one process for Java and Spring Kafka, one for librdkafka.
 ///
 /// A line of `name=value` pairs starts a reader there, and a line with its id stops it. A reader prints its id and
 /// `positions COUNT` when it knows where to begin in so many partitions, `read VALUE`, `failed REASON` or

@@ -131,8 +131,8 @@ public final class SplitRuntime {
         shards.collect(caller, owner -> growing(owner).hold(topic, pauseNs), () -> false);
     }
 
-    /// Counts a batch with moved keys if it lies behind a split that it cannot open again. A retry has the offset of
-    /// its original, and is not counted.
+    /// Counts a batch with moved keys if it lies behind a split that it cannot open again. A retry has the offset
+    /// of its original, and is not counted.
     void countIfLate(Topic topic, Split split, long offset) {
         if (!split.isPassedAt(offset)) return;
         var last = lastLateOffsets.computeIfAbsent(new PartitionId(topic.id(), split.parent()), _ -> new AtomicLong(-1));

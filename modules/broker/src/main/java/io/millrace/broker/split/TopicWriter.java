@@ -65,7 +65,7 @@ final class TopicWriter {
         knownCount = Math.max(knownCount, count);
     }
 
-    /// Whether it has keys to keep in order, and has given no sign of knowing the topic's last growth in key order.
+    /// Whether it has keys to keep in order, and has given no sign of knowing the last growth in key order.
     boolean isStale(Topic topic) {
         return knownCount < topic.partitions().size()
                 && topic.splits().isGrowing()

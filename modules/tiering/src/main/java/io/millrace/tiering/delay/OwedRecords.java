@@ -118,8 +118,8 @@ public final class OwedRecords {
         return bit >= 0 && bit < MAX_DISCARDED_OFFSETS ? OptionalInt.of((int) bit) : OptionalInt.empty();
     }
 
-    /// Unlike the log, a copy may begin between a batch and its duplicate. Only duplicates have their cancellations
-    /// discarded.
+    /// Unlike the log, a copy may begin between a batch and its duplicate. Only duplicates have their
+    /// cancellations discarded.
     private boolean isDiscardedCancellation(LogRecord record) {
         return DueTime.isCancellation(record) && bitOf(record.offset()).stream().anyMatch(discarded::get);
     }
