@@ -31,6 +31,7 @@ public final class SimKafkaClient {
     private final ClientMetadata metadata;
     private @Nullable LateRequests delayedRequests;
     private String software = "";
+    private String softwareVersion = "";
     private Runnable onDisconnect = () -> {};
 
     /// @param host  a host without a process
@@ -134,7 +135,13 @@ public final class SimKafkaClient {
 
     /// From now on, connections begin with the name of a library, and report their end.
     public void imitate(String library, Runnable listener) {
+        imitate(library, "1", listener);
+    }
+
+    /// The same for a certain version of the library.
+    public void imitate(String library, String version, Runnable listener) {
         software = library;
+        softwareVersion = version;
         onDisconnect = listener;
     }
 
@@ -143,7 +150,9 @@ public final class SimKafkaClient {
         connection.whenEnded().thenAccept(_ -> onDisconnect.run());
         if (!software.isEmpty())
             connection.send(
-                    new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"),
+                    new ApiVersionsRequestData()
+                            .setClientSoftwareName(software)
+                            .setClientSoftwareVersion(softwareVersion),
                     (short) 3,
                     10_000);
         return connection;
