@@ -34,7 +34,13 @@ public record EmptyRange(long first, long end, boolean isOffsetDeleted) {
 
     /// Where the group goes on, for those who cannot ask where the log starts.
     public long resumeOffset(long committed) {
-        return isOffsetDeleted ? end : committed;
+        return isOffsetDeleted && follows(committed) ? end : committed;
+    }
+
+    /// Whether the range begins at the committed offset, or right after its record. Otherwise the group has lost
+    /// records, and its reset policy says where it goes on.
+    public boolean follows(long committed) {
+        return committed >= 0 && committed < end && first <= committed + 1;
     }
 
     /// After a scan from [#firstUnread] has found no record before `newEnd`.

@@ -23,7 +23,7 @@ record ResumeOffsets(PartitionEnds starts) {
     Promise<GroupResponse> raise(Shard caller, OffsetsFetched fetched) {
         var ids = new LinkedHashMap<FetchedOffset, PartitionId>();
         for (var each : fetched.partitions())
-            if (each.offset() != null && each.offset().firstUnread() > each.offset().offset())
+            if (each.offset() != null && each.offset().empty().follows(each.offset().offset()))
                 caller.image()
                         .readableTopic(each.topic())
                         .ifPresent(topic -> ids.put(each, new PartitionId(topic.id(), each.partition())));
