@@ -132,16 +132,26 @@ public final class HabitReader {
 
     private Map<String, Object> settings() {
         return Map.of(
-                "bootstrap.servers", options.get("bootstrap"),
-                "group.id", options.get("group"),
-                "client.id", options.get("client_id"),
-                "group.protocol", is("client", "JAVA_CONSUMER") ? "consumer" : "classic",
-                "auto.offset.reset", is("reset", "EARLIEST") ? "earliest" : "latest",
-                "enable.auto.commit", is("commit", "AUTOMATIC"),
-                "isolation.level", "read_committed",
-                "metric.reporters", "",
-                "key.deserializer", StringDeserializer.class,
-                "value.deserializer", StringDeserializer.class);
+                "bootstrap.servers",
+                options.get("bootstrap"),
+                "group.id",
+                options.get("group"),
+                "client.id",
+                options.get("client_id"),
+                "group.protocol",
+                is("client", "JAVA_CONSUMER") ? "consumer" : "classic",
+                "auto.offset.reset",
+                is("reset", "EARLIEST") ? "earliest" : "latest",
+                "enable.auto.commit",
+                is("commit", "AUTOMATIC"),
+                "isolation.level",
+                "read_committed",
+                "metric.reporters",
+                "",
+                "key.deserializer",
+                StringDeserializer.class,
+                "value.deserializer",
+                StringDeserializer.class);
     }
 
     private boolean is(String option, String value) {

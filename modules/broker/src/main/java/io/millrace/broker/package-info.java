@@ -103,7 +103,8 @@
 ///
 /// A topic that grows in key order gets a `Split` for each old partition. Its leader records the offset after
 /// which it has no keys of the new partitions (`broker.split`, docs/decisions/0096). Consumer groups (`SplitGate`)
-/// and ordered queues (`SplitWait`) begin a new partition when they have passed that offset.
+/// and ordered queues (`SplitWait`) begin a new partition when they have passed that offset. Until then, a
+/// consumer that has the partition gets no records from it (`broker.pause`).
 ///
 /// ## Order of requests
 ///

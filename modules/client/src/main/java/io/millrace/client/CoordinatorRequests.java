@@ -177,7 +177,8 @@ public final class CoordinatorRequests {
                                         .setName(topic.getKey())
                                         .setPartitionIndexes(List.copyOf(topic.getValue())))
                                 .toList());
-        return fetch(kafka, new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable));
+        return fetch(
+                kafka, new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable));
     }
 
     /// All offsets of the group, with [EmptyRange]s that are up to date. That may take a second.

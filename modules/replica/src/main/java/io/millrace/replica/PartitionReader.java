@@ -266,7 +266,8 @@ public final class PartitionReader {
     }
 
     private ReadResult records(ReadContext reader, @Nullable LogSlice slice, long highWatermark) {
-        if (slice != null && reader instanceof ReadContext.Consumer) consumedNs = replication.clock().monotonicNs();
+        if (slice != null && reader instanceof ReadContext.Consumer)
+            consumedNs = replication.clock().monotonicNs();
         long lastStableOffset =
                 highWatermark == UNKNOWN_HIGH_WATERMARK ? UNKNOWN_HIGH_WATERMARK : partition.lastStableOffset();
         List<AbortedTransaction> aborted = null;

@@ -58,7 +58,8 @@ public sealed interface Replica permits Partition, DormantReplica {
         return switch (this) {
             case Partition partition -> partition.tiers().local().maxAgeMs(offset);
             case DormantReplica dormant ->
-                dormant.log().directory().uptimeMs() - dormant.summary().oldest().firstAppendMs();
+                dormant.log().directory().uptimeMs()
+                        - dormant.summary().oldest().firstAppendMs();
         };
     }
 

@@ -30,7 +30,8 @@ public final class KnownPositions {
     public void onStart(ClusterImage image) {
         if (!positions.isEmpty()) return;
         earlierTopics = image.remoteLogs().undo().deletions().stream()
-                .filter(deletion -> deletion.isRecent(image) && !deletion.saved().readers().isEmpty())
+                .filter(deletion ->
+                        deletion.isRecent(image) && !deletion.saved().readers().isEmpty())
                 .flatMap(deletion -> image.topic(deletion.name()).stream())
                 .map(Topic::id)
                 .toList();

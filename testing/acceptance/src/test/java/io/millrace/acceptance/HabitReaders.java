@@ -25,7 +25,10 @@ final class HabitReaders implements AutoCloseable {
 
         /// Sorted, with repetitions.
         List<Integer> values() {
-            return program.lines(id + " read").stream().map(Integer::valueOf).sorted().toList();
+            return program.lines(id + " read").stream()
+                    .map(Integer::valueOf)
+                    .sorted()
+                    .toList();
         }
 
         List<String> failures() {

@@ -20,14 +20,17 @@ import java.util.stream.Stream;
 final class PrometheusServer implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Path RULES = Path.of("../../docs/alerts.yml").toAbsolutePath().normalize();
+    private static final Path RULES =
+            Path.of("../../docs/alerts.yml").toAbsolutePath().normalize();
 
     private final Path directory = TempDirectories.createTemporary("prometheus");
     private final String address = "127.0.0.1:" + Ports.free();
     private final ChildProcess process;
 
     PrometheusServer(BrokerProcess... nodes) throws IOException {
-        var targets = Stream.of(nodes).map(node -> "'" + node.httpUri("/").getAuthority() + "'").toList();
+        var targets = Stream.of(nodes)
+                .map(node -> "'" + node.httpUri("/").getAuthority() + "'")
+                .toList();
         Files.writeString(directory.resolve("prometheus.yml"), """
                 global: {scrape_interval: 2s, evaluation_interval: 2s}
                 rule_files: ['%s']
@@ -61,7 +64,8 @@ final class PrometheusServer implements AutoCloseable {
 
     private JsonNode get(String path) {
         process.awaitLines("its start", _ -> process.errorLines().toString().contains("Server is ready"));
-        try (var in = URI.create("http://" + address + "/api/v1/" + path).toURL().openStream()) {
+        try (var in =
+                URI.create("http://" + address + "/api/v1/" + path).toURL().openStream()) {
             return JSON.readTree(in);
         } catch (IOException e) {
             throw new UncheckedIOException(process.transcript(), e);

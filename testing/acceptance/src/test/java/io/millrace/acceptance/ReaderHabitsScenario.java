@@ -155,7 +155,9 @@ class ReaderHabitsScenario {
         for (var reader : readers) {
             var values = reader.values();
             if (reader.topic().equals(TOPICS.getFirst())) expected = values;
-            if (values.isEmpty() || !values.equals(expected) || !reader.failures().isEmpty())
+            if (values.isEmpty()
+                    || !values.equals(expected)
+                    || !reader.failures().isEmpty())
                 findings.add("%s run of %s: %s instead of %s %s"
                         .formatted(run, reader, values, expected, reader.failures()));
         }
@@ -165,7 +167,10 @@ class ReaderHabitsScenario {
     /// once. Returns a producer of records whose timestamps are near the end of their retention.
     private RunningClient startHarmlessLag() {
         for (var topic : List.of("markers", "once")) create(source, topic, " --config retention.ms=30000");
-        create(source, "backdated", " --config retention.ms=" + Duration.ofDays(7).toMillis());
+        create(
+                source,
+                "backdated",
+                " --config retention.ms=" + Duration.ofDays(7).toMillis());
         var live = List.of(programs.start(LISTENER, source, "markers"), programs.start(DEFAULTS, source, "backdated"));
         await("begin", List.of(programs.start(JOB, source, "once")), Reader::hasStopped);
         await("begin", live, reader -> reader.hasPositions(PARTITIONS));
@@ -174,7 +179,8 @@ class ReaderHabitsScenario {
         var producer = closedLater(source.producer(Map.of("linger.ms", 50)));
         return closedLater(RunningClient.repeating("backdating", _ -> {
             long timeMs = System.currentTimeMillis() - Duration.ofDays(6).toMillis();
-            assertDoesNotThrow(() -> producer.send(new ProducerRecord<>("backdated", null, timeMs, "k", "0")).get());
+            assertDoesNotThrow(() -> producer.send(new ProducerRecord<>("backdated", null, timeMs, "k", "0"))
+                    .get());
             return List.of();
         }));
     }
@@ -252,8 +258,11 @@ class ReaderHabitsScenario {
     /// What remains is a finding, so that one cell does not hide the results of the others.
     private void awaitNone(String what, Supplier<List<?>> remaining) {
         long deadlineNs = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-        var left = Await.value(what, Await.DEFAULT_TIMEOUT, () -> Optional.<List<?>>of(remaining.get())
-                .filter(found -> found.isEmpty() || System.nanoTime() - deadlineNs > 0));
+        var left = Await.value(
+                what,
+                Await.DEFAULT_TIMEOUT,
+                () -> Optional.<List<?>>of(remaining.get())
+                        .filter(found -> found.isEmpty() || System.nanoTime() - deadlineNs > 0));
         for (var each : left) findings.add(each + " " + what);
     }
 

@@ -79,8 +79,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     public Promise<ListOffsetsResponseData> handle(RequestContext context, ListOffsetsRequestData request) {
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
         boolean wantsDeletions = PrivateTag.DELETED_ON_REQUEST.isIn(request);
-        boolean wantsUnreadTime =
-                PrivateTag.UNREAD_TIME.isIn(request) && ConnectionState.isNode(context.connection());
+        boolean wantsUnreadTime = PrivateTag.UNREAD_TIME.isIn(request) && ConnectionState.isNode(context.connection());
         var counts = countPartitions(request);
         var topics = new ArrayList<Promise<ListOffsetsTopicResponse>>();
         for (var topic : request.topics()) {

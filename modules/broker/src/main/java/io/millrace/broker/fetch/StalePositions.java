@@ -52,7 +52,8 @@ final class StalePositions {
                     context.image()
                             .topic(topic.topicId())
                             .or(() -> context.image().topic(topic.topic()))
-                            .filter(found -> UndoImage.predecessorWithReaders(context.image(), found).isPresent())
+                            .filter(found -> UndoImage.predecessorWithReaders(context.image(), found)
+                                    .isPresent())
                             .ifPresent(found -> onOutOfRange(context, found, partition.partitionIndex()));
         return response;
     }

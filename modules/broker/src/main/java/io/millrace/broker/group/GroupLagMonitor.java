@@ -82,7 +82,11 @@ final class GroupLagMonitor {
     ///
     /// @param finished how many records from `offset` on a share group has finished
     /// @param stored   null for a share group
-    record Position(long offset, int finished, DeletedUnread deleted, @Nullable CommittedOffset stored) {
+    record Position(
+            long offset,
+            int finished,
+            DeletedUnread deleted,
+            @Nullable CommittedOffset stored) {
 
         static Position of(CommittedOffset stored) {
             return new Position(stored.offset(), 0, stored.deleted(), stored);

@@ -224,7 +224,8 @@ final class PartitionLag {
         if (measurement.equals(Measurement.NO_LAG)) return false;
         long start = measurement.log().first();
         var empty = unread == null ? EmptyRange.NONE : unread.stored().empty();
-        return deleted.isOutdatedBy(start, firstUnread) || !empty.withLogStart(start, committedOffset).equals(empty);
+        return deleted.isOutdatedBy(start, firstUnread)
+                || !empty.withLogStart(start, committedOffset).equals(empty);
     }
 
     /// Called after [#updateSeconds].

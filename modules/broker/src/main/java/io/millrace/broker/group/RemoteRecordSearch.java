@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import io.millrace.model.Result;
 import io.millrace.metadata.image.MirrorPartition.Stop;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
 import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
@@ -52,7 +52,8 @@ record RemoteRecordSearch(Shard shard, BrokerClients clients, int maxFetches) im
     }
 
     private static boolean isPostponed(PartitionData data, long offset) {
-        return offset < data.lastStableOffset() && (data.records() == null || data.records().sizeInBytes() == 0);
+        return offset < data.lastStableOffset()
+                && (data.records() == null || data.records().sizeInBytes() == 0);
     }
 
     private static Result examine(PartitionData data, long offset) {

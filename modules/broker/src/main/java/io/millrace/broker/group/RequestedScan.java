@@ -5,7 +5,6 @@ import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
-import io.millrace.model.EmptyRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
@@ -45,8 +44,10 @@ final class RequestedScan {
         done.thenAccept(_ -> timeout.cancel());
         groups.submit(shard, group, token -> new GroupCommand.FetchOffsets(token, group, null, null))
                 .flatMap(response -> {
-                    if (response instanceof OffsetsFetched fetched) fetched.partitions().forEach(this::add);
-                    return ends.find(shard, waiting.stream().map(Offset::partition).toList());
+                    if (response instanceof OffsetsFetched fetched)
+                        fetched.partitions().forEach(this::add);
+                    return ends.find(
+                            shard, waiting.stream().map(Offset::partition).toList());
                 })
                 .thenAccept(found -> {
                     waiting.removeIf(each -> {

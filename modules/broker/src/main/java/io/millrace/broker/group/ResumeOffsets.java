@@ -4,7 +4,6 @@ import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
-import io.millrace.model.EmptyRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
@@ -23,7 +22,8 @@ record ResumeOffsets(PartitionEnds starts) {
     Promise<GroupResponse> raise(Shard caller, OffsetsFetched fetched) {
         var ids = new LinkedHashMap<FetchedOffset, PartitionId>();
         for (var each : fetched.partitions())
-            if (each.offset() != null && each.offset().empty().follows(each.offset().offset()))
+            if (each.offset() != null
+                    && each.offset().empty().follows(each.offset().offset()))
                 caller.image()
                         .readableTopic(each.topic())
                         .ifPresent(topic -> ids.put(each, new PartitionId(topic.id(), each.partition())));

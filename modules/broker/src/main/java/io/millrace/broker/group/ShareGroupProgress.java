@@ -133,8 +133,9 @@ final class ShareGroupProgress {
                         .ifPresent(topic -> reader.onOffset(
                                 topic.name(),
                                 partition.partition(),
-                                GroupLagMonitor.Position.ofShareGroup(state.startOffset(),
-                                Math.max(0, state.completeCount()),
-                                state.progress().deleted()))));
+                                GroupLagMonitor.Position.ofShareGroup(
+                                        state.startOffset(),
+                                        Math.max(0, state.completeCount()),
+                                        state.progress().deleted()))));
     }
 }

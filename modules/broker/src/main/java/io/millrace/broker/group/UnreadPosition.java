@@ -90,7 +90,8 @@ final class UnreadPosition {
     long scanStart() {
         long first = stored.firstUnread();
         if (first < 0 || movingRounds >= BUSY_ROUNDS) return NO_SCAN;
-        // The members of a view go on after a loss, but may not commit for weeks. The loss must be counted first.
+        // The members of a view go on after a loss, but may not commit for weeks. The loss must be counted
+        // first.
         if (first < log.first())
             return isOfView && hasMembers && stored.deleted().logStart() == log.first() ? log.first() : NO_SCAN;
         if (result == null || result.stop() != Stop.RECORD || result.offset() != first)

@@ -77,7 +77,8 @@ final class CheckedProduce {
         var quotas = context.quotas();
         if (quotas != null) user.setThrottledUntil(nowNs + quotas.pauseNs());
         for (var data : request.topicData()) check(data);
-        // without a response, the client refreshes before it retries; the requests behind it must not overtake it
+        // without a response, the client refreshes before it retries; the requests behind it must not
+        // overtake it
         boolean isDropped = user.isClosed() && request.acks() != 0;
         if (isDropped) context.suppressResponse();
         if (isDropped || isRefused()) return awaitSplits(refuseAll());
@@ -102,8 +103,9 @@ final class CheckedProduce {
             if (isSampled || layout.checksEveryKey()) check(data, partition, writer, layout);
             if (isSampled && writer.sample().hasKeys()) runtime.samples().remember(topic.id(), writer.sample());
         }
-        if (user.isStale(topic) && request.acks() != 0 && runtime.growing(context.shard()).isKnownFor(topic.id(), 0))
-            refreshStale(writer, topic);
+        if (user.isStale(topic)
+                && request.acks() != 0
+                && runtime.growing(context.shard()).isKnownFor(topic.id(), 0)) refreshStale(writer, topic);
     }
 
     /// The splits wait for this client, also if none of its keys has moved.
@@ -125,7 +127,9 @@ final class CheckedProduce {
         boolean onlyCancels = onlyCancels(batch, layout);
         if (onlyCancels
                 && Cancellations.haveScope(batch, runtime.node().codecs().reader())) return;
-        var cachedCounts = runtime.growing(context.shard()).plainGrowths().cachedCounts(layout.topic().id(), nowNs);
+        var cachedCounts = runtime.growing(context.shard())
+                .plainGrowths()
+                .cachedCounts(layout.topic().id(), nowNs);
         var scanners = runtime.node().codecs().scanners();
         var scanner = scanners.take();
         var placement = writer.sample().add(batch, data.index(), layout, cachedCounts, scanner, nowNs);

@@ -35,7 +35,8 @@ record LateDeliveries(SplitRuntime runtime, ClusterImage image) {
         var moved = findMoved(request);
         return append.get().map(response -> {
             for (var batch : moved)
-                for (var result : ProduceHandler.topicResponse(response.responses(), batch.data()).partitionResponses())
+                for (var result : ProduceHandler.topicResponse(response.responses(), batch.data())
+                        .partitionResponses())
                     if (result.index() == batch.split().parent())
                         runtime.countIfLate(batch.topic(), batch.split(), result.baseOffset());
             return response;

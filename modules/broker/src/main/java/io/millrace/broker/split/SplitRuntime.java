@@ -135,7 +135,8 @@ public final class SplitRuntime {
     /// of its original, and is not counted.
     void countIfLate(Topic topic, Split split, long offset) {
         if (!split.isPassedAt(offset)) return;
-        var last = lastLateOffsets.computeIfAbsent(new PartitionId(topic.id(), split.parent()), _ -> new AtomicLong(-1));
+        var last =
+                lastLateOffsets.computeIfAbsent(new PartitionId(topic.id(), split.parent()), _ -> new AtomicLong(-1));
         if (last.getAndAccumulate(offset, Math::max) < offset) countLate(topic, 1);
     }
 

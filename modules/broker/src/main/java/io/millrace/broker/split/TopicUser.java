@@ -70,7 +70,8 @@ final class TopicUser {
         refreshedNs = nowNs;
         writers.forEach((id, writer) -> {
             if (isAsked.test(id))
-                image.topic(id).ifPresent(topic -> writer.onKnown(topic.partitions().size()));
+                image.topic(id)
+                        .ifPresent(topic -> writer.onKnown(topic.partitions().size()));
         });
     }
 

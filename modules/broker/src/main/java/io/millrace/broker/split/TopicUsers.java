@@ -74,7 +74,9 @@ final class TopicUsers {
         var client = of(context).client();
         long nowNs = clock.monotonicNs();
         var lastNs = remindedNs.get(client);
-        if (lastNs != null && nowNs - lastNs < REMINDER_INTERVAL_NS && !of(context).isStale(topic)) return false;
+        if (lastNs != null
+                && nowNs - lastNs < REMINDER_INTERVAL_NS
+                && !of(context).isStale(topic)) return false;
         remindedNs.putLast(client, nowNs);
         if (remindedNs.size() > MAX_CLIENTS) remindedNs.pollFirstEntry();
         context.connection().askToReconnect(reason(topic));

@@ -412,8 +412,8 @@ class GroupLagMonitorTest extends LagMonitorFixture {
         fixture.createOrders(4);
         abandon(0, 50);
         var other = newMonitor(1, budget);
-        var billing = new GroupLagMonitor.Source(
-                "billing", 1, true, 0, reader -> reader.onOffset("orders", 0, position(0)));
+        var billing =
+                new GroupLagMonitor.Source("billing", 1, true, 0, reader -> reader.onOffset("orders", 0, position(0)));
         for (int round = 0; round < 2; round++) {
             other.startRound(List.of(billing));
             runRound();

@@ -88,8 +88,8 @@ abstract class LagMonitorFixture {
                 offsets.size(),
                 withMembers.contains(group),
                 committedMs.getOrDefault(group, 0L),
-                reader -> offsets.forEach(
-                        (partition, offset) -> reader.onOffset(topic, partition, position(offset))))));
+                reader ->
+                        offsets.forEach((partition, offset) -> reader.onOffset(topic, partition, position(offset))))));
         lag.startRound(sources);
     }
 

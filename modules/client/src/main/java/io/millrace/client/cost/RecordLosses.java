@@ -219,7 +219,8 @@ final class RecordLosses {
 
     private @Nullable Long countBetween(TopicPartition partition, long first, @Nullable Long end, EmptyRange empty) {
         if (end == null) return null;
-        return empty.countOthers(topics.bounds().clamp(partition, first), topics.bounds().clamp(partition, end));
+        return empty.countOthers(
+                topics.bounds().clamp(partition, first), topics.bounds().clamp(partition, end));
     }
 
     /// Records are counted by their offsets, and views and compacted topics have gaps.

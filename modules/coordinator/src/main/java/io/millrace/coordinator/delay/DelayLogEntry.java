@@ -33,9 +33,9 @@ public sealed interface DelayLogEntry {
     /// @param codec           the compression, numbered as in the header of the batch
     record SourceBatch(long producerId, short epoch, int baseSequence, boolean isTransactional, int codec) {
 
-        /// The source of the cancellations that this batch brings from its own partition to another one. Sequence
-        /// numbers belong to a partition, so each pair of partitions has its own producer id. Releases that do not
-        /// know these ids take them for no producer.
+        /// The source of the cancellations that this batch brings from its own partition to another one.
+        /// Sequence numbers belong to a partition, so each pair of partitions has its own producer id.
+        /// Releases that do not know these ids take them for no producer.
         public SourceBatch forwarded(int from, PartitionId to) {
             if (producerId < 0) return this;
             var route = ByteBuffer.allocate(3 * Long.BYTES + 2 * Integer.BYTES)

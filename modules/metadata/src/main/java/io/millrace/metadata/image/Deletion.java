@@ -99,7 +99,8 @@ public record Deletion(
         int partitions = in.number();
         SortedMap<Integer, Long> ends = in.map(in::number, in::longNumber);
         List<String> groups = in.list(in::text);
-        var readers = groups.stream().takeWhile(group -> !group.equals(SEPARATOR)).toList();
+        var readers =
+                groups.stream().takeWhile(group -> !group.equals(SEPARATOR)).toList();
         var committers = groups.stream().skip(readers.size() + 1L).toList();
         return new Saved(wallMs, backupWallMs, partitions, ends, readers, committers, in.text(), in.text());
     }

@@ -84,7 +84,8 @@ public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequest
         return queries.stream()
                 .map(query -> {
                     var id = query.topic().topicId();
-                    return new PositionQuery(query.topic(), query.group(), !image.sourceId(id).equals(id));
+                    return new PositionQuery(
+                            query.topic(), query.group(), !image.sourceId(id).equals(id));
                 })
                 .toList();
     }

@@ -33,17 +33,19 @@ final class IdlePartitions {
                 byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(index);
         var idleReplicas = new int[count];
         var asked = new ArrayList<Task<?>>();
-        byNode.forEach((node, indexes) -> asked.add(
-                cluster.ask(node, LIST_OFFSETS_VERSION, request(topic, indexes), ListOffsetsResponseData.class)
-                        .onSuccess(response -> {
-                            for (var each : response.topics())
-                                for (var partition : each.partitions())
-                                    if (isIdle(partition, time)) idleReplicas[partition.partitionIndex()]++;
-                        })));
-        return Task.allOf(asked).map(_ -> IntStream.range(0, count)
-                .filter(index -> idleReplicas[index] == topic.partitions().get(index).inSync().size())
-                .mapToObj(index -> new PartitionId(topic.id(), index))
-                .toList());
+        byNode.forEach((node, indexes) -> asked.add(cluster.ask(
+                        node, LIST_OFFSETS_VERSION, request(topic, indexes), ListOffsetsResponseData.class)
+                .onSuccess(response -> {
+                    for (var each : response.topics())
+                        for (var partition : each.partitions())
+                            if (isIdle(partition, time)) idleReplicas[partition.partitionIndex()]++;
+                })));
+        return Task.allOf(asked)
+                .map(_ -> IntStream.range(0, count)
+                        .filter(index -> idleReplicas[index]
+                                == topic.partitions().get(index).inSync().size())
+                        .mapToObj(index -> new PartitionId(topic.id(), index))
+                        .toList());
     }
 
     private static ListOffsetsRequestData request(Topic topic, List<Integer> indexes) {

@@ -91,7 +91,8 @@ public final class RunningGroups {
                 .map(reader -> image.sourceId(reader.topic().id()))
                 .distinct()
                 .flatMap(id -> image.topic(id).stream())
-                .map(topic -> IdlePartitions.find(cluster, topic, TopicSaving.COMMIT_WAIT).onSuccess(idle::addAll))
+                .map(topic -> IdlePartitions.find(cluster, topic, TopicSaving.COMMIT_WAIT)
+                        .onSuccess(idle::addAll))
                 .toList();
         // the answers only end the wait early, so they may come later, or never
         return access.within(Duration.ofNanos(POLL_NS), Task.allOf(searches))
@@ -122,7 +123,9 @@ public final class RunningGroups {
             long offset = offsets.getOrDefault(new PartitionId(topic.id(), index), -1L);
             if (log == null || log.count() == 0 || offset >= log.end()) return true;
             // the lag in a view counts hidden records
-            boolean hasBacklog = offset >= 0 && log.end() - offset > MAX_IDLE_LAG && source.topicId().equals(topic.id());
+            boolean hasBacklog = offset >= 0
+                    && log.end() - offset > MAX_IDLE_LAG
+                    && source.topicId().equals(topic.id());
             return idle.contains(source) && !hasBacklog && !group.isShareGroup();
         });
     }

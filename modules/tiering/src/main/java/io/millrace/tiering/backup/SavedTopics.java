@@ -73,12 +73,16 @@ public record SavedTopics(
         var own = groups.stream()
                 .filter(group -> !group.isShareGroup())
                 .filter(group -> group.offsets().stream()
-                        .anyMatch(entry -> image.sourceId(entry.partition().topicId()).equals(topic.id())))
+                        .anyMatch(entry ->
+                                image.sourceId(entry.partition().topicId()).equals(topic.id())))
                 .map(GroupOffsets::group);
         var earlier = UndoImage.lastDeletion(image, topic.name()).stream()
                 .filter(deletion -> deletion.isRecent(image) && !ReservedTopics.isRestored(topic.id()))
                 .flatMap(deletion -> deletion.saved().committers().stream());
-        return Stream.concat(own, earlier).distinct().limit(Deletion.Saved.MAX_GROUPS).toList();
+        return Stream.concat(own, earlier)
+                .distinct()
+                .limit(Deletion.Saved.MAX_GROUPS)
+                .toList();
     }
 
     private SortedMap<Integer, Long> ends(Topic topic) {

@@ -106,8 +106,9 @@ public final class OwedRecords {
                 if (batch.entry() instanceof Delivered entry && isCovered(entry))
                     lastDelivered.put(entry.target(), batch.offset());
                 if (batch.entry() instanceof DelayLogEntry.Discarded entry)
-                    for (long offset = entry.records().first(); offset < entry.records().end(); offset++)
-                        bitOf(offset).ifPresent(discarded::set);
+                    for (long offset = entry.records().first();
+                            offset < entry.records().end();
+                            offset++) bitOf(offset).ifPresent(discarded::set);
                 return Task.done();
             });
         });

@@ -34,13 +34,16 @@ record ConsumerPositions(
                 .anyMatch(piece -> hasCommit(piece) && offsetIn(piece) + 1 < piece.dataEnd());
         var entries = new ArrayList<GroupOffsets.Entry>();
         for (int index = 0; index < layout.size(); index++)
-            position(new PartitionId(topic, index), layout.get(index), hadBacklog).ifPresent(entries::add);
+            position(new PartitionId(topic, index), layout.get(index), hadBacklog)
+                    .ifPresent(entries::add);
         return entries;
     }
 
     private Optional<GroupOffsets.Entry> position(PartitionId partition, List<Piece> pieces, boolean hadBacklog) {
         var first = pieces.getFirst();
-        var known = pieces.stream().dropWhile(piece -> !hasStartIn(piece.part(), pieces)).toList();
+        var known = pieces.stream()
+                .dropWhile(piece -> !hasStartIn(piece.part(), pieces))
+                .toList();
         var passed = pieces.subList(0, pieces.size() - known.size());
         boolean passesRecords = passed.stream().anyMatch(ConsumerPositions::hasRecords);
         // a group with a backlog may not have got to this partition yet
@@ -93,7 +96,8 @@ record ConsumerPositions(
     private boolean wasLedToStart(Piece piece) {
         var part = piece.part();
         return UndoImage.lastDeletion(part.image(), part.topic().name())
-                .filter(deletion -> (deletion.isRecent(part.image()) && deletion.saved().committers().contains(group))
+                .filter(deletion -> (deletion.isRecent(part.image())
+                                && deletion.saved().committers().contains(group))
                         || (deletion.saved().readers().contains(group)
                                 && piece.log().highestEpoch() > deletion.leaderEpoch()))
                 .filter(deletion -> !mayHaveKeptPosition(deletion.saved(), piece))

@@ -158,7 +158,9 @@ final class DeletedRecords {
                                             .findFirst();
                                     if (first.isEmpty()) return;
                                     long offset = Math.max(start, first.get().first());
-                                    var topic = part.image().readableTopic(id.topicId()).orElseThrow();
+                                    var topic = part.image()
+                                            .readableTopic(id.topicId())
+                                            .orElseThrow();
                                     var command = GroupDoubts.command(group, topic.name(), id.index(), offset);
                                     warnings.add(
                                             log,

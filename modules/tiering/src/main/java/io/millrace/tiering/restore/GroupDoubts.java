@@ -21,8 +21,8 @@ final class GroupDoubts {
                 + " To continue after the restored records"),
         ONLY_LATER_OFFSET("has committed only in the later topic in some partitions, so it continues after the"
                 + " restored records there. If it needs these records"),
-        UNKNOWN_START("may have skipped the first records of the later topic."
-                + " To read all records of the later topic"),
+        UNKNOWN_START(
+                "may have skipped the first records of the later topic." + " To read all records of the later topic"),
         BEHIND("had not committed all records of the deleted topic. It reads them now, and then those of the later"
                 + " topic again. If it had processed them"),
         UNCOMMITTED("was running, and may repeat the records that it had not committed yet."
@@ -58,8 +58,8 @@ final class GroupDoubts {
     void report(RestoreWarnings warnings) {
         alternatives.forEach((kind, offsets) -> offsets.entrySet().stream()
                 .gather(Gatherers.windowFixed(PARTITIONS_PER_WARNING))
-                .forEach(some -> warnings.add("group %s %s, stop its members and type: %s"
-                        .formatted(group, kind.text, commands(some)))));
+                .forEach(some -> warnings.add(
+                        "group %s %s, stop its members and type: %s".formatted(group, kind.text, commands(some)))));
     }
 
     private String commands(List<Map.Entry<Integer, Long>> offsets) {

@@ -97,12 +97,16 @@ final class GroupMerge {
         for (var member : members) {
             var group = member.group();
             running.add(group.group());
-            offsets.putIfAbsent(new Reader(group.group(), group.isShareGroup(), member.topic().name()), Map.of());
+            offsets.putIfAbsent(
+                    new Reader(
+                            group.group(), group.isShareGroup(), member.topic().name()),
+                    Map.of());
         }
         for (var part : parts) running.addAll(part.runningGroups(image));
         var known = offsets.keySet().stream().map(Reader::group).toList();
         for (var group : running)
-            if (!known.contains(group)) offsets.put(new Reader(group, false, last.topic().name()), Map.of());
+            if (!known.contains(group))
+                offsets.put(new Reader(group, false, last.topic().name()), Map.of());
         return running;
     }
 
@@ -110,7 +114,8 @@ final class GroupMerge {
             String group, Uuid topic, Map<PartitionId, GroupOffsets.Entry> known, ClusterImage image) {
         var entries = new ArrayList<GroupOffsets.Entry>();
         if (known.isEmpty()) return entries;
-        var topics = known.keySet().stream().map(PartitionId::topicId).distinct().toList();
+        var topics =
+                known.keySet().stream().map(PartitionId::topicId).distinct().toList();
         for (int index = 0; index < layout.size(); index++) {
             var all = layout.get(index);
             var pieces = all.stream()

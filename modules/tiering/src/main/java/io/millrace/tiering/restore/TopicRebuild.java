@@ -351,8 +351,11 @@ final class TopicRebuild {
         if (!awaitsResets) return state.fill(parts, logs);
         return backups.saving()
                 .locks()
-                .during(List.of(target), false, _ -> state.fill(parts, logs)
-                        .then(_ -> access.after(RESET_WAIT_NS).asTask()));
+                .during(
+                        List.of(target),
+                        false,
+                        _ -> state.fill(parts, logs)
+                                .then(_ -> access.after(RESET_WAIT_NS).asTask()));
     }
 
     boolean isReserved() {

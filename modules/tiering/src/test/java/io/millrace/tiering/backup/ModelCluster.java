@@ -107,7 +107,11 @@ final class ModelCluster implements ClusterClient {
 
     /// @return the offset of the entry
     long appendDelayed(DelayLogEntry entry, long... values) {
-        return appendDelayed(entry, LongStream.of(values).mapToObj(value -> LogRecord.of(value, null, null)).toList());
+        return appendDelayed(
+                entry,
+                LongStream.of(values)
+                        .mapToObj(value -> LogRecord.of(value, null, null))
+                        .toList());
     }
 
     long appendDelayed(DelayLogEntry entry, List<LogRecord> records) {

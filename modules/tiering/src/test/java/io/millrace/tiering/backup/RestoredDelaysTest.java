@@ -108,7 +108,8 @@ class RestoredDelaysTest {
         long entry = 0;
         for (var record : List.of(LogRecord.of(1, key, null), cancellation)) {
             var source = new DelayLogEntry.SourceBatch(5, (short) 0, sequence++, false, 0);
-            entry = cluster.appendDelayed(new DelayLogEntry.Stored(orders.id, 0, source, 1, List.of()), List.of(record));
+            entry = cluster.appendDelayed(
+                    new DelayLogEntry.Stored(orders.id, 0, source, 1, List.of()), List.of(record));
         }
         cluster.appendDelayed(new DelayLogEntry.Discarded(orders.id, new OffsetRange(entry + 1, entry + 2)));
         cluster.backUp();

@@ -1,6 +1,5 @@
 package io.millrace.sim.readers;
 
-import java.util.Collections;
 import io.millrace.checker.readers.ReaderHabit;
 import io.millrace.checker.readers.ReaderHabit.Commit;
 import io.millrace.checker.readers.ReaderHabit.Reset;
@@ -9,6 +8,7 @@ import io.millrace.checker.readers.ReaderHabit.Stop;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.SimulationContext;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +59,9 @@ final class Comparison {
 
     /// The skipped records that the application has never got.
     List<String> missed() {
-        return skipped().stream().filter(record -> !seen.contains(record) && !tested.processed.contains(record)).toList();
+        return skipped().stream()
+                .filter(record -> !seen.contains(record) && !tested.processed.contains(record))
+                .toList();
     }
 
     /// The records that the twin has processed less often.
@@ -69,7 +71,8 @@ final class Comparison {
 
     /// Whether the extra records are new to the application.
     boolean hasNoRepetition() {
-        return extra().stream().allMatch(record -> !seen.contains(record) && Collections.frequency(tested.processed, record) == 1);
+        return extra().stream()
+                .allMatch(record -> !seen.contains(record) && Collections.frequency(tested.processed, record) == 1);
     }
 
     /// Whether there was a difference in an earlier phase, after which the twins may have committed differently.
@@ -83,7 +86,7 @@ final class Comparison {
         applications.forEach(Application::endPhase);
     }
 
-    /// H2: the records of a key come in their order, apart from repetitions.
+    /// N1: the records of a key come in their order, apart from repetitions.
     private void checkOrder() {
         var highest = new HashMap<String, Integer>();
         for (var record : tested.processed) {
@@ -91,7 +94,7 @@ final class Comparison {
             var parts = record.split("=", 2);
             int number = Integer.parseInt(parts[1]);
             if (highest.merge(parts[0], number, Math::max) > number)
-                throw new InvariantViolation("H2", "%s got %s too late: %s".formatted(cell, record, tested.processed));
+                throw new InvariantViolation("N1", "%s got %s too late: %s".formatted(cell, record, tested.processed));
         }
     }
 

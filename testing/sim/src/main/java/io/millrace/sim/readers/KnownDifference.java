@@ -1,19 +1,20 @@
 package io.millrace.sim.readers;
 
-import java.util.List;
-import java.util.Optional;
 import io.millrace.checker.readers.ReaderHabit;
-import io.millrace.model.activity.SplitWaitReport;
-import java.util.stream.Stream;
 import io.millrace.checker.readers.ReaderHabit.Commit;
 import io.millrace.checker.readers.ReaderHabit.Start;
 import io.millrace.checker.readers.ReaderHabit.Stop;
+import io.millrace.model.activity.SplitWaitReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The cells in which an application may get other records than from a plain topic. docs/reference/readers.md says
 /// the same to users.
 enum KnownDifference {
 
-    /// The event assigns the partitions of a running member anew, and its habit loses its position in any rebalance.
+    /// The event assigns the partitions of a running member anew, and its habit loses its position in any
+    /// rebalance.
     REASSIGNED,
 
     /// The same in a restore, whose report names the group.
@@ -22,8 +23,8 @@ enum KnownDifference {
     /// A job exits because it is idle, in a wait at a split that no commit ends. Its coordinator reports that.
     LEFT_WHILE_WAITING,
 
-    /// A stopped group begins all partitions of the new topic at their first records. In the plain topic, it goes to
-    /// the end of a partition in which it has not committed.
+    /// A stopped group begins all partitions of the new topic at their first records. In the plain topic, it
+    /// goes to the end of a partition in which it has not committed.
     SKIPS_LESS;
 
     enum Phase {
@@ -37,7 +38,9 @@ enum KnownDifference {
     record Facts(Comparison comparison, Phase phase, List<String> warnings, List<SplitWaitReport.State> waits) {}
 
     static Optional<KnownDifference> find(Facts facts) {
-        return Stream.of(values()).filter(each -> facts.phase() != Phase.BEFORE && each.explains(facts)).findFirst();
+        return Stream.of(values())
+                .filter(each -> facts.phase() != Phase.BEFORE && each.explains(facts))
+                .findFirst();
     }
 
     private boolean explains(Facts facts) {
@@ -46,15 +49,24 @@ enum KnownDifference {
         var habit = comparison.cell.habit();
         return switch (this) {
             case REASSIGNED ->
-                losesPosition(facts) && (kind == TopicKind.RECREATED
-                        || (kind == TopicKind.GROWN && (comparison.cell.isClassic() || habit.start() == Start.SEEK_TO_END)));
+                losesPosition(facts)
+                        && (kind == TopicKind.RECREATED
+                                || (kind == TopicKind.GROWN
+                                        && (comparison.cell.isClassic() || habit.start() == Start.SEEK_TO_END)));
             case NAMED_BY_RESTORE ->
-                losesPosition(facts) && facts.warnings().stream().anyMatch(line ->
-                        line.contains(seeks(habit) ? comparison.tested.group : "group %s ".formatted(comparison.tested.group)));
+                losesPosition(facts)
+                        && facts.warnings().stream()
+                                .anyMatch(line -> line.contains(
+                                        seeks(habit)
+                                                ? comparison.tested.group
+                                                : "group %s ".formatted(comparison.tested.group)));
             case LEFT_WHILE_WAITING ->
-                kind == TopicKind.GROWN && habit.stop() == Stop.WHEN_IDLE && (facts.waits().contains(SplitWaitReport.State.ABANDONED)
-                        ? commitsTooLittle(habit) || comparison.tested.hasBegunAtEnd()
-                        : comparison.hasDiffered() && (comparison.missed().isEmpty() || comparison.tested.hasBegunAtEnd()));
+                kind == TopicKind.GROWN
+                        && habit.stop() == Stop.WHEN_IDLE
+                        && (facts.waits().contains(SplitWaitReport.State.ABANDONED)
+                                ? commitsTooLittle(habit) || comparison.tested.hasBegunAtEnd()
+                                : comparison.hasDiffered()
+                                        && (comparison.missed().isEmpty() || comparison.tested.hasBegunAtEnd()));
             case SKIPS_LESS ->
                 kind == TopicKind.RECREATED
                         && comparison.twin.hasBegunAtEnd()

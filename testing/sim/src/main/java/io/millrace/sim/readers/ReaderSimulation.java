@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a few [Cell]s of the table in three phases: before the event of their topic, through it, and after a
-/// restart of all applications. In each phase, an application must get the records that its twin gets (H1), unless
+/// restart of all applications. In each phase, an application must get the records that its twin gets (N5), unless
 /// that is a [KnownDifference].
 ///
 /// There are no faults, and records are written only while twins are in the same state. So timing explains no
@@ -156,7 +156,7 @@ public final class ReaderSimulation implements Simulation {
             steps.timeline().runFor(1_000);
             var facts = new KnownDifference.Facts(comparison, phase, warnings, waits(comparison, topics));
             var text = "%s, %s: skipped %s, extra %s".formatted(comparison.cell, phase, skipped, extra);
-            var known = KnownDifference.find(facts).orElseThrow(() -> new InvariantViolation("H1", text));
+            var known = KnownDifference.find(facts).orElseThrow(() -> new InvariantViolation("N5", text));
             simulation.trace(() -> "known difference %s: %s".formatted(known, text));
         }
         comparison.endPhase();

@@ -6,7 +6,7 @@ import io.millrace.sim.client.Outcome;
 import io.millrace.sim.host.Timeline;
 import java.util.function.BooleanSupplier;
 
-/// Waits for the steps of a run, which all must succeed (H3).
+/// Waits for the steps of a run, which all must succeed (N3).
 record Steps(Timeline timeline) {
 
     static final int PATIENCE_MS = 30_000;
@@ -16,11 +16,11 @@ record Steps(Timeline timeline) {
 
     <T> T ok(Promise<Outcome<T>> request) {
         var outcome = timeline.await(request);
-        if (!outcome.isOk()) throw new InvariantViolation("H3", "a request fails: " + outcome);
+        if (!outcome.isOk()) throw new InvariantViolation("N3", "a request fails: " + outcome);
         return outcome.value();
     }
 
     void await(String what, BooleanSupplier condition) {
-        if (!timeline.runUntil(DEADLINE_MS, condition)) throw new InvariantViolation("H3", "not in time: " + what);
+        if (!timeline.runUntil(DEADLINE_MS, condition)) throw new InvariantViolation("N3", "not in time: " + what);
     }
 }

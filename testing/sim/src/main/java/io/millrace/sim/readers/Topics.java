@@ -1,6 +1,5 @@
 package io.millrace.sim.readers;
 
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.config.TopicSettings;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// The topic under test and the plain topic. Both get the same records, `key=number`, in the same partitions.
 final class Topics {
@@ -36,7 +36,8 @@ final class Topics {
     private static final String SOURCE = "source";
 
     /// One for each partition after the growth, so that half of them move.
-    private static final List<String> KEYS = IntStream.range(0, 4).mapToObj(Topics::keyOf).toList();
+    private static final List<String> KEYS =
+            IntStream.range(0, 4).mapToObj(Topics::keyOf).toList();
 
     private static final int RECORDS_PER_WRITE = 8;
     private static final Map<String, String> SETTINGS = Map.of(

@@ -75,13 +75,12 @@ final class DelayedRecordsWorkload implements Workload {
     }
 
     private LogRecord withRandomKind(long recordId, int partition, LogRecord record) {
-        List<Header> headers =
-                switch (client.random().nextInt(8)) {
-                    case 0 -> cancelNextKey(recordId, partition, DueTime.OWN_PARTITION);
-                    case 1 -> cancelNextKey(recordId, partition, DueTime.WHOLE_TOPIC);
-                    case 2 -> List.of(new Header(DueTime.AFTER, UTF_8.encode("0s")));
-                    default -> List.of();
-                };
+        List<Header> headers = switch (client.random().nextInt(8)) {
+            case 0 -> cancelNextKey(recordId, partition, DueTime.OWN_PARTITION);
+            case 1 -> cancelNextKey(recordId, partition, DueTime.WHOLE_TOPIC);
+            case 2 -> List.of(new Header(DueTime.AFTER, UTF_8.encode("0s")));
+            default -> List.of();
+        };
         var key = UTF_8.encode(Long.toString(keys[partition]));
         return new LogRecord(record.offset(), record.timestampMs(), key, record.value(), headers);
     }

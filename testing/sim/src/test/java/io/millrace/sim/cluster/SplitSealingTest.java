@@ -238,8 +238,8 @@ class SplitSealingTest {
 
     private Outcome<MetadataResponseData> askNode(SiteClient client, int node, String topic) {
         var request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(topic)));
-        return sites.await(
-                client.router.send(new RequestRouter.Broker(node), request, 12, MetadataResponseData::errorCode, false));
+        return sites.await(client.router.send(
+                new RequestRouter.Broker(node), request, 12, MetadataResponseData::errorCode, false));
     }
 
     @Test

@@ -154,7 +154,9 @@ class NothingToReadTest {
         assertEquals(0, lost());
         assertEquals(2, site.startOffset("t", 0));
         var fetched = sites.ok(site.client.fetch("v", 0, 1, IsolationLevel.READ_COMMITTED));
-        assertEquals(2, ((MemoryRecords) fetched.records()).records().iterator().next().offset());
+        assertEquals(
+                2,
+                ((MemoryRecords) fetched.records()).records().iterator().next().offset());
     }
 
     @Test
@@ -194,7 +196,8 @@ class NothingToReadTest {
 
     private void deleteAll() {
         var partition = new DeleteRecordsRequestData.DeleteRecordsPartition().setOffset(-1);
-        var topic = new DeleteRecordsRequestData.DeleteRecordsTopic().setName("t").setPartitions(List.of(partition));
+        var topic =
+                new DeleteRecordsRequestData.DeleteRecordsTopic().setName("t").setPartitions(List.of(partition));
         var request = new DeleteRecordsRequestData().setTopics(List.of(topic)).setTimeoutMs(10_000);
         site.send(site.partition("t", 0).leader(), request, 2);
         assertEquals(site.endOffset("t", 0), site.startOffset("t", 0));
@@ -214,8 +217,11 @@ class NothingToReadTest {
 
     private OffsetFetchResponsePartitions fetch(OffsetFetchRequestData request) {
         request.setGroups(List.of(new OffsetFetchRequestGroup().setGroupId("g").setTopics(null)));
-        var coordinators = site.site.image().topic("__consumer_offsets").orElseThrow().partitions();
-        int node = coordinators.get(CoordinatorRuntime.partitionOf("g", coordinators.size())).leader();
+        var coordinators =
+                site.site.image().topic("__consumer_offsets").orElseThrow().partitions();
+        int node = coordinators
+                .get(CoordinatorRuntime.partitionOf("g", coordinators.size()))
+                .leader();
         OffsetFetchResponseData response = site.send(node, PrivateTag.DELETED_UNREAD.add(request), 8);
         return response.groups().getFirst().topics().getFirst().partitions().getFirst();
     }

@@ -103,9 +103,14 @@ class UndoReadersTest {
         recreate();
         var job = shop.job(null);
         var _ = site.admin.storage(2, job);
-        shop.sites.until("the restored topic", () -> site.site.image().topic("t")
-                .filter(topic -> ReservedTopics.isRestored(topic.id()) && topic.partitions().getFirst().hasLeader())
-                .isPresent());
+        shop.sites.until(
+                "the restored topic",
+                () -> site.site
+                        .image()
+                        .topic("t")
+                        .filter(topic -> ReservedTopics.isRestored(topic.id())
+                                && topic.partitions().getFirst().hasLeader())
+                        .isPresent());
         var writer = new SiteClient(site.site, 60_000);
         var written = writer.produce("t", 0, writer.batch("new").build(), null);
         shop.sites.runFor(5_000);
@@ -175,8 +180,12 @@ class UndoReadersTest {
         var commit = new OffsetCommitRequestData()
                 .setGroupId("zero")
                 .setTopics(List.of(new OffsetCommitRequestTopic().setName("t").setPartitions(List.of(offset))));
-        shop.sites.ok(at.client.router.send(coordinator, commit, 8, (OffsetCommitResponseData all) ->
-                all.topics().getFirst().partitions().getFirst().errorCode()));
+        shop.sites.ok(at.client.router.send(
+                coordinator,
+                commit,
+                8,
+                (OffsetCommitResponseData all) ->
+                        all.topics().getFirst().partitions().getFirst().errorCode()));
         var fetch = new OffsetFetchRequestData()
                 .setGroupId("zero")
                 .setTopics(List.of(new OffsetFetchRequestTopic().setName("t").setPartitionIndexes(List.of(0))));
@@ -190,7 +199,8 @@ class UndoReadersTest {
         var position = new FetchRequestData.FetchPartition().setFetchOffset(4);
         var topic = new FetchRequestData.FetchTopic().setTopic("t").setPartitions(List.of(position));
         FetchResponseData response = site.send(node, new FetchRequestData().setTopics(List.of(topic)), 11);
-        return Errors.forCode(response.responses().getFirst().partitions().getFirst().errorCode());
+        return Errors.forCode(
+                response.responses().getFirst().partitions().getFirst().errorCode());
     }
 
     private long offsetAfterRestart(String group) {

@@ -16,9 +16,24 @@ class ReaderScenarioTest {
 
     static List<Mutation> mutations() {
         return List.of(
-                new Mutation("pause no fetch", "H2", "broker.fetch.PartitionFetch", "isAtFirstRecord", new ReturnValue(false)),
-                new Mutation("wait for a commit for ever", "H1", "coordinator.group.split.UncommittedReadRules", "timeOut", new EmptyBody()),
-                new Mutation("keep quiet when a waiting job exits", "H1", "broker.group.SplitWaitHistory", "onAbandoned", new EmptyBody()));
+                new Mutation(
+                        "pause no fetch",
+                        "N1",
+                        "broker.fetch.PartitionFetch",
+                        "isAtFirstRecord",
+                        new ReturnValue(false)),
+                new Mutation(
+                        "wait for a commit for ever",
+                        "N5",
+                        "coordinator.group.split.UncommittedReadRules",
+                        "timeOut",
+                        new EmptyBody()),
+                new Mutation(
+                        "keep quiet when a waiting job exits",
+                        "N5",
+                        "broker.group.SplitWaitHistory",
+                        "onAbandoned",
+                        new EmptyBody()));
     }
 
     @Test

@@ -5,8 +5,6 @@ import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
-import io.millrace.model.DeletedUnread;
-import io.millrace.model.EmptyRange;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
 import java.util.ArrayList;
@@ -43,14 +41,20 @@ public final class DeletedUnreadRules {
     /// @param group null if it does not exist
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, GroupCommand.EmptyRangeFound found) {
-        var stored = group == null || group.offsets().isPending(found.topic(), found.partition().index())
+        var stored = group == null
+                        || group.offsets()
+                                .isPending(found.topic(), found.partition().index())
                 ? null
                 : group.offsets().committed(found.topic(), found.partition().index());
         if (stored == null || !isCurrent(found, stored)) return Decision.reply(found.token(), new GroupResponse.Done());
         // the group has gone past what it has lost before the range
-        var deleted = stored.deleted().afterCommit(stored.firstUnread(), found.range().first());
+        var deleted =
+                stored.deleted().afterCommit(stored.firstUnread(), found.range().first());
         var record = new GroupRecord.OffsetCommitted(
-                found.group(), found.topic(), found.partition().index(), stored.with(deleted).with(found.range()));
+                found.group(),
+                found.topic(),
+                found.partition().index(),
+                stored.with(deleted).with(found.range()));
         return new Decision<>(List.of(record), List.of(new Effect.Reply<>(found.token(), new GroupResponse.Done())));
     }
 

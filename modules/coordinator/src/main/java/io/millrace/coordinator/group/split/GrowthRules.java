@@ -92,8 +92,9 @@ public final class GrowthRules {
         return decisions;
     }
 
-    /// Whether an assignment or an offset shows that the group has read the topic before a growth, and nothing shows
-    /// that it has since. Without any offset, a group is taken to be newer than a growth that is final.
+    /// Whether an assignment or an offset shows that the group has read the topic before a growth, and
+    /// nothing shows that it has since. Without any offset, a group is taken to be newer than a growth that
+    /// is final.
     private static boolean isBefore(SplitUpdate update, ClusterView.Topic topic, Split growth) {
         var offsets = update.group().offsets().ofTopic(topic.name());
         var owned = update.owners(topic).keySet();

@@ -28,8 +28,8 @@ final class UncommittedReadRules {
     /// For a group that has not committed in the parent, or lacks only its last record.
     private static final long TIMEOUT_MS = 45_000;
 
-    /// For a group that has stopped committing amid its records. It is the default of `max.poll.interval.ms`, after
-    /// which a member that is merely stuck leaves its group.
+    /// For a group that has stopped committing amid its records. It is the default of `max.poll.interval.ms`,
+    /// after which a member that is merely stuck leaves its group.
     private static final long STALLED_TIMEOUT_MS = 300_000;
 
     /// Members that have raised `max.poll.interval.ms` get that time, up to this limit.

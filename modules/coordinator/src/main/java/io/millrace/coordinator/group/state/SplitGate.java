@@ -18,7 +18,8 @@ public record SplitGate(Group group, ClusterView cluster) {
 
     /// Whether the partition must not even be assigned. Otherwise its replicas pause the member's fetches.
     ///
-    /// Invariant: a withheld partition has a committed offset, so its start does not depend on when it is assigned.
+    /// Invariant: a withheld partition has a committed offset, so its start does not depend on when it is
+    /// assigned.
     public boolean withholds(ClusterView.Topic topic, int partition) {
         var wait = progress().currentWait();
         boolean wasRunning = wait != null && wait.withheld().contains(new PartitionId(topic.id(), partition));
