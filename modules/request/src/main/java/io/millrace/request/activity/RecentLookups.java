@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
-/// The [OffsetLookups] of one client on one event loop, and its fetches before splits.
+/// The [OffsetLookups] of one client on one event loop.
 ///
 /// Sarama asks for both ends of a partition wherever it begins. So a question for the start is forgotten if the
 /// next fetch on the same connection is at the end.
@@ -22,7 +22,6 @@ public final class RecentLookups {
         private long endNs = ClientActivity.NO_TIME;
         private long otherNs = ClientActivity.NO_TIME;
         private long previousOtherNs;
-        private long behindNs = ClientActivity.NO_TIME;
 
         /// Has asked for the start at `otherNs`, and not fetched since.
         private @Nullable ConnectedClient undecided;
@@ -33,7 +32,9 @@ public final class RecentLookups {
     /// @param timestamp of the ListOffsets request
     /// @param offset    of its response; -1 if there is none
     public void onLookup(PartitionId partition, long timestamp, long offset, ConnectedClient connection, long nowNs) {
-        var entry = touch(partition);
+        var entry = entries.getOrDefault(partition, new Entry());
+        entries.putLast(partition, entry);
+        if (entries.size() > MAX_PARTITIONS) entries.pollFirstEntry();
         if (timestamp != ListOffsetsRequest.LATEST_TIMESTAMP) {
             boolean isStart = timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP && offset >= 0;
             entry.undecided = isStart && offset < entry.end ? connection : null;
@@ -50,23 +51,6 @@ public final class RecentLookups {
         if (entry == null || !connection.equals(entry.undecided)) return;
         entry.undecided = null;
         if (offset == entry.end) entry.otherNs = entry.previousOtherNs;
-    }
-
-    /// The client has fetched a parent at an offset before a split.
-    public void onFetchBeforeSplit(PartitionId parent, long nowNs) {
-        touch(parent).behindNs = nowNs;
-    }
-
-    /// The time since [#onFetchBeforeSplit].
-    public long behindAgeMs(PartitionId parent, long nowNs) {
-        return ClientActivity.ageMs(entries.getOrDefault(parent, new Entry()).behindNs, nowNs);
-    }
-
-    private Entry touch(PartitionId partition) {
-        var entry = entries.getOrDefault(partition, new Entry());
-        entries.putLast(partition, entry);
-        if (entries.size() > MAX_PARTITIONS) entries.pollFirstEntry();
-        return entry;
     }
 
     public OffsetLookups of(PartitionId partition, long nowNs) {

@@ -7,6 +7,7 @@ import io.millrace.model.record.RecordReader;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkContent;
+import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.wire.Partitioner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,14 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// Decides where the records of a [Lineage] go. The first topic keeps its partitions and offsets, and the records
 /// of later topics follow in the partitions of their keys. Belongs to one event loop.
 ///
-/// The last chunk of each log tells how producers choose partitions, and where its last record is: consumers that
+/// The end of each log tells how producers choose partitions, and where its last record is: consumers that
 /// have read everything need not commit the markers after that record.
 final class TopicLayout {
 
     private static final int MAX_SAMPLED_KEYS = 200;
 
+    /// After a longer stretch without records, groups count as being behind, and the report says so.
+    private static final int MAX_TAIL_CHUNKS = 16;
+
     /// @param keys how many of the sampled keys each partitioner puts into this partition
-    private record Tail(long dataEnd, int sampled, Map<Partitioner, Integer> keys) {}
+    private record Tail(long dataEnd, boolean hasRecords, int sampled, Map<Partitioner, Integer> keys) {}
 
     private final StoreAccess access;
     private final RestoreWarnings warnings;
@@ -107,22 +111,32 @@ final class TopicLayout {
     }
 
     private Tail tailOf(RestoredLog log) {
-        return tails.getOrDefault(log, new Tail(log.remote().endOffset(), 0, Map.of()));
+        return tails.getOrDefault(log, new Tail(log.remote().endOffset(), false, 0, Map.of()));
     }
 
     /// The copy reports a chunk that cannot be read.
     private Task<?> readTail(RestoredLog log, int partitions) {
         if (tails.containsKey(log)) return Task.done();
-        return log.objects().then(objects -> {
-            var last = objects.reversed().stream()
-                    .flatMap(object -> object.locations().reversed().stream())
-                    .findFirst();
-            if (last.isEmpty()) return Task.done();
-            int index = log.stored().partition().index();
-            return ConfirmedRead.find(() -> log.chunk(last.get())
-                            .then(content -> access.onFileThread(() -> scan(content, index, partitions))))
-                    .onSuccess(found -> found.ifPresent(tail -> tails.put(log, tail)));
-        });
+        return log.objects()
+                .then(objects -> readTail(
+                        log,
+                        partitions,
+                        objects.reversed().stream()
+                                .flatMap(object -> object.locations().reversed().stream())
+                                .limit(MAX_TAIL_CHUNKS)
+                                .toList()));
+    }
+
+    /// @param chunks the latest first; the next is read while there are only markers and aborted records
+    private Task<?> readTail(RestoredLog log, int partitions, List<ChunkLocation> chunks) {
+        if (chunks.isEmpty()) return Task.done();
+        int index = log.stored().partition().index();
+        return ConfirmedRead.find(() -> log.chunk(chunks.getFirst())
+                        .then(content -> access.onFileThread(() -> scan(content, index, partitions))))
+                .onSuccess(found -> found.ifPresent(tail -> tails.put(log, tail)))
+                .then(found -> found.isEmpty() || found.get().hasRecords()
+                        ? Task.done()
+                        : readTail(log, partitions, chunks.subList(1, chunks.size())));
     }
 
     private Result<Tail> scan(ChunkContent content, int index, int partitions) {
@@ -147,6 +161,6 @@ final class TopicLayout {
         for (var partitioner : Partitioner.values())
             for (var key : keys)
                 if (partitioner.partitionOf(key, partitions) == index) matches.merge(partitioner, 1, Integer::sum);
-        return Result.of(new Tail(dataEnd, keys.size(), matches));
+        return Result.of(new Tail(dataEnd, dataEnd > batches.getFirst().baseOffset(), keys.size(), matches));
     }
 }
