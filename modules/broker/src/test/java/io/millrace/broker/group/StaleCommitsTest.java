@@ -32,7 +32,7 @@ class StaleCommitsTest {
                             3,
                             0,
                             new Deletion.Saved(
-                                    0, 0, 4, new TreeMap<>(Map.of(0, 100L)), List.of("g"), List.of(), "", ""))),
+                                    0, 0, 4, new TreeMap<>(Map.of(0, 100L)), List.of("g"), List.of(), false, "", ""))),
                     new MetadataRecord.TopicCreated(NEW, "t"),
                     new MetadataRecord.PartitionCreated(
                             NEW, 0, PartitionState.ofReplicas(List.of(1)).startingIn(5))),

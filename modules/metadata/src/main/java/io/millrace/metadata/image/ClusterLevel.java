@@ -101,6 +101,7 @@ public enum ClusterLevel {
 
     /// Groups that start on a topic with splits get all partitions. Older releases do not pause their fetches, and
     /// do not know `split.wait.groups`.
+    /// Deletions name the groups that had offsets, which older releases would take for running groups.
     PAUSED_FETCHES(25);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.

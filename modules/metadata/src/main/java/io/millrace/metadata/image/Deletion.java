@@ -18,7 +18,7 @@ public record Deletion(
     private static final long AFTERMATH_MS = Duration.ofHours(1).toMillis();
 
     /// Readers and committers are encoded as one list, with this between them: no group with members has that
-    /// name. Release 0.5 takes them all for readers.
+    /// name.
     private static final String SEPARATOR = "";
 
     /// Encoded by position; append new values at the end.
@@ -33,6 +33,7 @@ public record Deletion(
     /// @param ends         the end offset of each partition whose leader has told it
     /// @param readers      the groups that had members
     /// @param committers   the consumer groups that had offsets, with or without members
+    /// @param areCommittersKnown false below [ClusterLevel#PAUSED_FETCHES]
     /// @param problem      why something may not be saved; empty if all is
     /// @param partitioner  its setting, if the topic has declared one or has grown in key order; else empty
     public record Saved(
@@ -42,6 +43,7 @@ public record Deletion(
             SortedMap<Integer, Long> ends,
             List<String> readers,
             List<String> committers,
+            boolean areCommittersKnown,
             String problem,
             String partitioner) {
 
@@ -50,7 +52,10 @@ public record Deletion(
 
         /// Whether a group is known to have had no offsets.
         public boolean hadNoOffsets(String group) {
-            return problem.isEmpty() && committers.size() < MAX_GROUPS && !committers.contains(group);
+            return areCommittersKnown
+                    && problem.isEmpty()
+                    && committers.size() < MAX_GROUPS
+                    && !committers.contains(group);
         }
 
         /// Whether a group is known to have read the topic.
@@ -75,7 +80,7 @@ public record Deletion(
         out.number(saved.partitions());
         out.map(saved.ends(), index -> out.number(index), out::number);
         var groups = new ArrayList<>(saved.readers());
-        if (!saved.committers().isEmpty()) groups.add(SEPARATOR);
+        if (saved.areCommittersKnown()) groups.add(SEPARATOR);
         groups.addAll(saved.committers());
         out.list(groups, out::text);
         out.text(saved.problem());
@@ -102,6 +107,15 @@ public record Deletion(
         var readers =
                 groups.stream().takeWhile(group -> !group.equals(SEPARATOR)).toList();
         var committers = groups.stream().skip(readers.size() + 1L).toList();
-        return new Saved(wallMs, backupWallMs, partitions, ends, readers, committers, in.text(), in.text());
+        return new Saved(
+                wallMs,
+                backupWallMs,
+                partitions,
+                ends,
+                readers,
+                committers,
+                groups.contains(SEPARATOR),
+                in.text(),
+                in.text());
     }
 }

@@ -277,7 +277,7 @@ class ControllerCommandCodecTest {
                     ID,
                     1,
                     2,
-                    new Deletion.Saved(3, 4, 1, new TreeMap<>(), List.of("g"), List.of(), "p", "q")))),
+                    new Deletion.Saved(3, 4, 1, new TreeMap<>(), List.of("g"), List.of(), false, "p", "q")))),
             new UndoCommand.ReplaceTopic(
                     new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false),
                     List.of(new TopicLock(ID, 1, ID, 2, true)),

@@ -152,7 +152,7 @@ final class CrowdedCluster {
     }
 
     static Deletion deletion(int number) {
-        var saved = new Deletion.Saved(0, 0, 1, new TreeMap<>(), List.of(), List.of(), "", "");
+        var saved = new Deletion.Saved(0, 0, 1, new TreeMap<>(), List.of(), List.of(), false, "", "");
         return new Deletion(Deletion.Kind.TOPIC, new Uuid(11, number), "gone-" + number, Uuid.ZERO_UUID, 0, 0, saved);
     }
 }

@@ -218,7 +218,7 @@ class MetadataRecordCodecTest {
                             1,
                             2,
                             new Deletion.Saved(
-                                    3, 4, 1, new TreeMap<>(Map.of(0, 5L)), List.of("g"), List.of(), "p", "q"))),
+                                    3, 4, 1, new TreeMap<>(Map.of(0, 5L)), List.of("g"), List.of(), false, "p", "q"))),
                     "2d01320001020304050607081112131415161718017401020304050607081112131415161718"
                             + "020406080201000a01016701700171"),
             Map.entry(new MetadataRecord.BackupAwaited(ID, true), "2201110102030405060708111213141516171801"),

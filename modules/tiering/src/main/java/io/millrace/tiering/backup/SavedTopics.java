@@ -2,6 +2,7 @@ package io.millrace.tiering.backup;
 
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.PartitionState;
@@ -44,6 +45,7 @@ public record SavedTopics(
 
     /// What the metadata keeps about one of the topics.
     public Deletion deletion(Deletion.Kind kind, Topic topic, Uuid predecessor, StoreAccess access) {
+        boolean hasCommitters = access.image().level().includes(ClusterLevel.PAUSED_FETCHES);
         var saved = new Deletion.Saved(
                 access.context().clock().wallMs(),
                 backup == null ? 0 : backup.wallMs(),
@@ -53,7 +55,8 @@ public record SavedTopics(
                         .distinct()
                         .limit(Deletion.Saved.MAX_GROUPS)
                         .toList(),
-                committers(topic, access.image()),
+                hasCommitters ? committers(topic, access.image()) : List.of(),
+                hasCommitters,
                 problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS)),
                 access.image()
                         .config(ConfigResource.topic(topic.name()))
