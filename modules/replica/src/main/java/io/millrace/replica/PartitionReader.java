@@ -169,6 +169,11 @@ public final class PartitionReader {
                 null);
     }
 
+    /// A consumer gets records.
+    public void markConsumed() {
+        consumedNs = replication.clock().monotonicNs();
+    }
+
     long unreadNs() {
         return unreadNs(consumedNs, replication.clock().monotonicNs());
     }
@@ -266,8 +271,6 @@ public final class PartitionReader {
     }
 
     private ReadResult records(ReadContext reader, @Nullable LogSlice slice, long highWatermark) {
-        if (slice != null && reader instanceof ReadContext.Consumer)
-            consumedNs = replication.clock().monotonicNs();
         long lastStableOffset =
                 highWatermark == UNKNOWN_HIGH_WATERMARK ? UNKNOWN_HIGH_WATERMARK : partition.lastStableOffset();
         List<AbortedTransaction> aborted = null;

@@ -46,7 +46,7 @@ public record OffsetLookupsField(PartitionId partition, String address, String c
                 .putLong(reading.lookups().endAgeMs())
                 .putLong(reading.lookups().otherAgeMs())
                 .putLong(reading.behindAgeMs())
-                .putLong(reading.fetchIdleMs());
+                .putLong(reading.pastAgeMs());
         return PrivateTag.OFFSET_LOOKUPS.add(contents.array(), new ListOffsetsResponseData());
     }
 

@@ -35,6 +35,8 @@ public enum PrivateTag {
     SEGMENT_AGE(20_002),
     /// The consumer group for which the records are read, as text.
     READER_GROUP(20_143),
+    /// A node only looks for records, so they do not count as consumed.
+    SCAN(20_146),
 
     // ListOffsets, DeleteRecords
     DELAYED_RECORDS(20_000),

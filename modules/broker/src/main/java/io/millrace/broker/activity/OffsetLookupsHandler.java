@@ -86,7 +86,7 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
                 .map(Seen::reading)
                 .reduce(ParentReading.NONE, ParentReading::merge);
         // a client that has not fetched since its lookup may still ask for another offset
-        return isAddressKnown && merged.fetchIdleMs() <= merged.lookups().endAgeMs() ? merged : merged.withoutLookups();
+        return isAddressKnown && merged.pastAgeMs() <= merged.lookups().endAgeMs() ? merged : merged.withoutLookups();
     }
 
     private List<Seen> ofLoop(Shard shard, OffsetLookupsField question) {
@@ -94,10 +94,7 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         return recorder.table(shard).all(nowNs).stream()
                 .filter(client -> client.identity().clientId().equals(question.clientId()))
                 .map(client -> new Seen(
-                        new ParentReading(
-                                client.lookups().of(question.partition(), nowNs),
-                                client.lookups().behindAgeMs(question.partition(), nowNs),
-                                client.fetchIdleMs(nowNs)),
+                        client.reading(question.partition(), nowNs),
                         client.identity().address().equals(question.address())))
                 .toList();
     }

@@ -8,10 +8,12 @@ import io.millrace.replica.Shards;
 import io.millrace.request.Access;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ColdReads;
+import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
 import io.millrace.request.SessionMemory;
 import io.millrace.rpc.PeerHandler;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -144,7 +146,12 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         var nearestReplica = new NearestReplica(context, request.rackId());
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
         var options = new WaitingFetch.Options(
-                maxResponseBytes, minResponseBytes, isReadCommitted, pauses, FetchPauses.groupOf(context, request));
+                maxResponseBytes,
+                minResponseBytes,
+                isReadCommitted,
+                pauses,
+                FetchPauses.groupOf(context, request),
+                ConnectionState.isNode(context.connection()) && PrivateTag.SCAN.isIn(request));
         var rights = new ReadRights(context, positions);
         StalePositions.beforeFetch(context, rights.allowed());
         var fetch = new WaitingFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);

@@ -46,7 +46,9 @@ final class PartitionFetch {
     /// @param owner   the shard of the partition
     /// @param view    finds the records of a view; null if the client reads the topic itself
     /// @param pause   null unless the partition is a child of a split
-    record Source(Uuid topicId, Shard owner, @Nullable ViewRead view, FetchPauses.@Nullable Check pause) {}
+    /// @param isScan  see `PrivateTag.SCAN`
+    record Source(
+            Uuid topicId, Shard owner, @Nullable ViewRead view, FetchPauses.@Nullable Check pause, boolean isScan) {}
 
     private final Position position;
     private final FetchPartition requested;
@@ -55,6 +57,7 @@ final class PartitionFetch {
     private final ReadContext.Consumer readContext;
     private final NearestReplica nearestReplica;
     private final Runnable listener;
+    private final boolean isScan;
     private final @Nullable ViewRead view;
 
     /// The view may have more records in the part of the log that has not been looked at.
@@ -107,6 +110,7 @@ final class PartitionFetch {
         this.owner = source.owner();
         this.view = source.view();
         this.pause = source.pause();
+        this.isScan = source.isScan();
         this.readContext = readContext;
         this.nearestReplica = nearestReplica;
         this.listener = () -> {
@@ -236,6 +240,7 @@ final class PartitionFetch {
         if (done == null) return false;
         removeListener();
         clearResult();
+        onCaughtUp();
         result = done;
         wasFound = true;
         preferredReadReplica =
@@ -254,6 +259,7 @@ final class PartitionFetch {
         wasFound = true;
         preferredReadReplica =
                 partition.isLeader() ? nearestReplica.find(partition, requested.fetchOffset()) : NearestReplica.NONE;
+        if (requested.fetchOffset() >= partition.highWatermark()) onCaughtUp();
         if (pause != null && !hasPreferredReplica() && isAtFirstRecord(partition))
             return pause.isPaused(owner).flatMap(mustWait -> onPauseChecked(mustWait, options));
         int limit = hasPreferredReplica() ? 0 : Math.min(requested.partitionMaxBytes(), options.maxBytes());
@@ -271,6 +277,11 @@ final class PartitionFetch {
                 yield Promise.completed(true);
             }
         };
+    }
+
+    /// Where all records are deleted, each new record is the first. That is no reason to ask the coordinators.
+    private void onCaughtUp() {
+        if (requested.fetchOffset() > 0) pause = null;
     }
 
     private boolean isAtFirstRecord(Partition partition) {
@@ -346,6 +357,7 @@ final class PartitionFetch {
                 ? partition.reader().emptyResult(readContext)
                 : done;
         isWithoutQuorum = partition.servesWithoutQuorum();
+        if (sizeBytes() > 0 && !isScan) partition.reader().markConsumed();
         if (isRefused() || !options.mayWait()) return;
         if (view != null) view.onWait();
         listenTo(partition);
@@ -434,7 +446,7 @@ final class PartitionFetch {
 
     /// The result for the response. The caller becomes responsible for releasing its slice.
     Outcome outcome() {
-        if (sizeBytes() > 0 && lastRead != null) lastRead.metrics().countBytesOut(sizeBytes());
+        if (sizeBytes() > 0 && lastRead != null && !isScan) lastRead.metrics().countBytesOut(sizeBytes());
         return new Outcome(position, requireResult(), preferredReadReplica, view == null ? null : view.records());
     }
 

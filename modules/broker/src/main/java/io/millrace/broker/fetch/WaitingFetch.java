@@ -111,7 +111,8 @@ final class WaitingFetch {
             int minBytes,
             boolean isReadCommitted,
             FetchPauses pauses,
-            @Nullable String group) {}
+            @Nullable String group,
+            boolean isScan) {}
 
     /// @param nearestReplica finds the preferred read replica of the client
     WaitingFetch(
@@ -148,11 +149,11 @@ final class WaitingFetch {
         var sourceId = view.map(TopicView::source).orElse(topicId);
         var owner = shards.owner(sourceId, position.key().partition());
         var pause = options.pauses().onFetch(context, topicId, position.requested(), options.group());
-        if (view.isEmpty()) return new PartitionFetch.Source(sourceId, owner, null, pause);
+        if (view.isEmpty()) return new PartitionFetch.Source(sourceId, owner, null, pause, options.isScan());
         views++;
         var filtered =
                 new FilteredRead(view.get().filter(), position.requested().fetchOffset());
-        return new PartitionFetch.Source(sourceId, owner, new ViewRead(filtered), pause);
+        return new PartitionFetch.Source(sourceId, owner, new ViewRead(filtered), pause, options.isScan());
     }
 
     /// Starts the fetch. Must be called once.

@@ -9,6 +9,7 @@ import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
 import io.millrace.wire.CommittedBatches;
+import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.InvalidRecordException;
@@ -105,7 +106,7 @@ record RemoteRecordSearch(Shard shard, BrokerClients clients, int maxFetches) im
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopicId(partition.topicId())
                         .setPartitions(List.of(wanted))));
-        return clients.send(leader, FETCH_CHANNEL, ApiKeys.FETCH, FETCH_VERSION, request, TIMEOUT)
+        return clients.send(leader, FETCH_CHANNEL, ApiKeys.FETCH, FETCH_VERSION, PrivateTag.SCAN.add(request), TIMEOUT)
                 .map(outcome -> outcome instanceof Outcome.Response(FetchResponseData response)
                                 && !response.responses().isEmpty()
                         ? response.responses().getFirst().partitions().getFirst()

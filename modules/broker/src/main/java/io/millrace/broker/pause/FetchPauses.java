@@ -43,7 +43,7 @@ public final class FetchPauses {
                 shards, shard -> new PauseTable(new CandidateSurvey(shard, clients), shard.loop(), clock));
     }
 
-    /// Notes a fetch before a split, and returns null unless the partition is a child. On the connection's loop.
+    /// Notes a fetch of a parent, and returns null unless the partition is a child. On the connection's loop.
     ///
     /// @param topicId of a topic or a view
     /// @param group   null if the fetch does not tell; empty for a reader without a group
@@ -55,9 +55,10 @@ public final class FetchPauses {
         var id = new PartitionId(topicId, fetched.partition());
         long nowNs = clock.monotonicNs();
         var client = context.connectionState().client().activity();
-        for (var split : splits.of(id.index()))
-            if (client != null && fetched.fetchOffset() < split.offset())
-                client.lookups().onFetchBeforeSplit(id, nowNs);
+        var own = splits.of(id.index());
+        boolean isBehind = false;
+        for (var split : own) isBehind |= fetched.fetchOffset() < split.offset();
+        if (client != null && !own.isEmpty()) client.parentFetches().onFetch(id, isBehind, nowNs);
         if (splits.before(id.index()).isEmpty()) return null;
         long connection = context.connection().id();
         return owner -> tables.of(owner)

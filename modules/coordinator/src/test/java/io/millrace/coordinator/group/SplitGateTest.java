@@ -236,7 +236,17 @@ class SplitGateTest {
         start(Protocol.EAGER);
         growEarlier();
         assertSettlesWith(PARENTS);
+        stop();
+        failOver();
         assertEquals(List.of(-1L, -1L, 0L, 0L), fetch(ALL));
+    }
+
+    @Test
+    void soDoesAGroupWhoseFirstCommitFollowsItsWait() {
+        visibleEnd = 0;
+        start(Protocol.EAGER);
+        growEarlier();
+        assertSettlesWith(ALL);
         commit(0, 1);
         run(200);
         stop();
@@ -312,6 +322,16 @@ class SplitGateTest {
         reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 30_000);
         run(600_000);
         assertEquals(PARENTS, readable());
+    }
+
+    @Test
+    void soDoesAMemberThatPausesTheParentForMinutesWhileTheChildrenAreFetched() {
+        beginWith(Protocol.EAGER, OffsetLookups.NONE);
+        reading = new ParentReading(OffsetLookups.NONE, 600_000, ClientReport.NEVER);
+        for (int second = 0; second < 240; second++) {
+            run(1_000);
+            assertEquals(PARENTS, readable());
+        }
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.millrace.model.activity;
 /// What the replicas of a parent have seen of a client. Times are ages, or [ClientReport#NEVER].
 ///
 /// @param behindAgeMs of its latest fetch before a split of the parent
-/// @param fetchIdleMs of its latest fetch of any partition
-public record ParentReading(OffsetLookups lookups, long behindAgeMs, long fetchIdleMs) {
+/// @param pastAgeMs   of its latest fetch of the parent after the splits
+public record ParentReading(OffsetLookups lookups, long behindAgeMs, long pastAgeMs) {
 
     public static final ParentReading NONE =
             new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, ClientReport.NEVER);
@@ -13,7 +13,7 @@ public record ParentReading(OffsetLookups lookups, long behindAgeMs, long fetchI
     public static final ParentReading UNKNOWN = new ParentReading(new OffsetLookups(-1, 0, 0), 0, ClientReport.NEVER);
 
     public ParentReading withoutLookups() {
-        return new ParentReading(OffsetLookups.NONE, behindAgeMs, fetchIdleMs);
+        return new ParentReading(OffsetLookups.NONE, behindAgeMs, pastAgeMs);
     }
 
     /// Of two clients that cannot be told apart, or from two nodes.
@@ -21,6 +21,6 @@ public record ParentReading(OffsetLookups lookups, long behindAgeMs, long fetchI
         return new ParentReading(
                 lookups.merge(other.lookups),
                 Math.min(behindAgeMs, other.behindAgeMs),
-                Math.min(fetchIdleMs, other.fetchIdleMs));
+                Math.min(pastAgeMs, other.pastAgeMs));
     }
 }

@@ -194,6 +194,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         passChangesOn();
         if (result instanceof AcquireResult.Acquired acquired) {
             source.partition().metrics().countBytesOut(acquired.sizeBytes());
+            source.partition().reader().markConsumed();
             source.counters().onDelivered(acquired.count());
             source.headers().onDelivered(acquired);
         }

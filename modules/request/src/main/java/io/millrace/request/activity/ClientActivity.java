@@ -4,9 +4,11 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.quota.AppliedQuota;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.ParentReading;
 import io.millrace.model.activity.ReaderReport;
 import io.millrace.model.activity.Throttling;
 import java.time.Duration;
@@ -60,6 +62,7 @@ public final class ClientActivity {
 
     private final SequencedSet<String> soughtGroups = new LinkedHashSet<>();
     private final FirstOffsets firstOffsets = new FirstOffsets();
+    private final ParentFetches parentFetches = new ParentFetches();
     private final RecentLookups lookups = new RecentLookups();
     private int connections;
 
@@ -141,6 +144,14 @@ public final class ClientActivity {
     /// The time since its latest fetch, or [ClientReport#NEVER].
     public long fetchIdleMs(long nowNs) {
         return ageMs(fetchEndNs, nowNs);
+    }
+
+    public ParentFetches parentFetches() {
+        return parentFetches;
+    }
+
+    public ParentReading reading(PartitionId parent, long nowNs) {
+        return parentFetches.of(parent, lookups.of(parent, nowNs), nowNs);
     }
 
     public RecentLookups lookups() {

@@ -21,6 +21,9 @@ final class Cursor {
     /// At which the application stops.
     long end = Long.MAX_VALUE;
 
+    /// At that end, a client has usually sent its next fetch before the application pauses the partition.
+    boolean isPaused;
+
     /// What an automatic commit has.
     long position() {
         return Math.min(end, buffered.isEmpty() ? fetchOffset : buffered.firstKey());
@@ -39,6 +42,7 @@ final class Cursor {
             epochs.clear();
             return;
         }
+        isPaused = fetchOffset >= end;
         var contents = PartitionContents.of(fetchOffset, data);
         for (var batch : contents.batches()) epochs.put(batch.baseOffset(), batch.partitionLeaderEpoch());
         buffered.putAll(contents.records().headMap(end));

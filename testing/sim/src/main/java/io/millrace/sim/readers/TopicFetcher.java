@@ -55,7 +55,7 @@ final class TopicFetcher {
         var byLeader = new TreeMap<Integer, FetchTopic>();
         cursors.forEach((partition, cursor) -> {
             int leader = leaders.getOrDefault(partition, -1);
-            if (leader < 0 || cursor.fetchOffset >= cursor.end) return;
+            if (leader < 0 || cursor.isPaused) return;
             byLeader.computeIfAbsent(leader, _ -> new FetchTopic().setTopic(topic))
                     .partitions()
                     .add(new FetchPartition()

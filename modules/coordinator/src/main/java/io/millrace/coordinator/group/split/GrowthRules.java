@@ -7,6 +7,7 @@ import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
+import io.millrace.coordinator.group.state.SplitGate;
 import io.millrace.coordinator.group.state.SplitProgress;
 import io.millrace.coordinator.group.state.TimerKeys;
 import io.millrace.model.PartitionId;
@@ -115,11 +116,9 @@ public final class GrowthRules {
         // a link never replaces an offset that was committed here
         boolean isCopied = update.group().offsets().ofTopic(topic.name()).values().stream()
                 .anyMatch(offset -> offset.leaderEpoch() == CommittedOffset.COPIED);
-        boolean mayNeverCommit = update.group().offsets().isEmpty();
-        for (int child = growth.from(); child < growth.to(); child++) {
-            if (mayNeverCommit) StartOffsetRules.offerFirstRecord(update, new PartitionId(topic.id(), child));
-            else update.commitIfAbsent(topic, child, 0, isCopied ? CommittedOffset.COPIED : -1);
-        }
+        var metadata = update.hasCommits() ? "" : SplitGate.PROVISIONAL;
+        for (int child = growth.from(); child < growth.to(); child++)
+            update.startAtZero(topic, child, isCopied ? CommittedOffset.COPIED : -1, metadata);
     }
 
     /// Also if the group does not wait at splits: a classic group may have to rebalance for the children.
@@ -130,9 +129,8 @@ public final class GrowthRules {
             unassigned.addAll(update.unassignedChildren(topic));
             awaitsAny |= !update.awaited(topic).isEmpty();
         }
-        // nothing is withheld from a group without offsets, so it has no reason to put its rebalance off
-        boolean mayWithhold =
-                update.gate().applies() && !update.group().offsets().isEmpty();
+        // nothing is withheld from a group without commits, so it has no reason to put its rebalance off
+        boolean mayWithhold = update.gate().applies() && update.hasCommits();
         long rebalanceAtMs = hasGrown && mayWithhold ? update.nowMs() + ClassicSplitRules.COMMIT_MS : -1;
         if (!unassigned.isEmpty()) update.setWait(new SplitProgress.Wait(update.nowMs(), unassigned, rebalanceAtMs));
         else if (awaitsAny) update.beginWait();

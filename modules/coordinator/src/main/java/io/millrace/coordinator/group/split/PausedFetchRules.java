@@ -7,11 +7,13 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.SplitRecord;
+import io.millrace.model.PartitionId;
 import io.millrace.model.activity.ChildFetches;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.statemachine.Decision;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
@@ -63,7 +65,13 @@ public final class PausedFetchRules {
         if (paused.isEmpty()) return paused;
         heldUp.addAll(paused);
         update.setHeldUp(topic.name(), heldUp);
-        update.add(new SplitRecord.FetchPaused(update.group().id(), update.nowMs()));
+        var parents = update.members(topic).stream()
+                .filter(member -> !Collections.disjoint(member.partitions(), paused))
+                .flatMap(member -> member.partitions().stream())
+                .filter(partition -> !topic.splits().of(partition).isEmpty())
+                .map(partition -> new PartitionId(topic.id(), partition))
+                .toList();
+        update.add(new SplitRecord.FetchPaused(update.group().id(), parents, update.nowMs()));
         update.beginWait();
         return paused;
     }

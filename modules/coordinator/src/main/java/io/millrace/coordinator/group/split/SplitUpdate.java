@@ -122,6 +122,15 @@ final class SplitUpdate {
         return owners;
     }
 
+    /// Whether the group has an offset that is not [provisional][SplitGate#PROVISIONAL].
+    boolean hasCommits() {
+        var offsets = group.offsets();
+        return offsets.hasPending()
+                || offsets.committedTopics().stream()
+                        .flatMap(topic -> offsets.ofTopic(topic).values().stream())
+                        .anyMatch(offset -> !offset.metadata().equals(SplitGate.PROVISIONAL));
+    }
+
     /// The children whose records the group must not get yet.
     List<Integer> awaited(ClusterView.Topic topic) {
         return topic.partitions().stream()
@@ -169,10 +178,10 @@ final class SplitUpdate {
         add(new SplitRecord.PositionAssumed(group.id(), new PartitionId(topic.id(), parent), position));
     }
 
-    /// Commits an offset for the group, unless it has one. A record would also supersede an open transaction.
-    void commitIfAbsent(ClusterView.Topic topic, int partition, long offset, int leaderEpoch) {
+    /// Commits offset 0 for the group, unless it has an offset. A record would also supersede an open transaction.
+    void startAtZero(ClusterView.Topic topic, int partition, int leaderEpoch, String metadata) {
         if (gate.committed(topic, partition) >= 0 || group.offsets().isPending(topic.name(), partition)) return;
-        var committed = new CommittedOffset(offset, leaderEpoch, "", nowMs(), -1, topic.id());
+        var committed = new CommittedOffset(0, leaderEpoch, metadata, nowMs(), -1, topic.id());
         add(new GroupRecord.OffsetCommitted(group.id(), topic.name(), partition, committed));
     }
 

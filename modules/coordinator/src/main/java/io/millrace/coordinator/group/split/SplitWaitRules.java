@@ -63,11 +63,13 @@ public final class SplitWaitRules {
                 for (var split : topic.splits().before(partition))
                     if (!split.isOpen()) update.assume(topic, split.parent(), split.offset());
         }
-        if (partitions.stream().anyMatch(partition -> gate.awaits(topic, partition))) update.beginWait();
+        if (partitions.stream()
+                .anyMatch(partition -> gate.awaits(topic, partition) || gate.isProvisional(topic, partition)))
+            update.beginWait();
     }
 
     private static void check(SplitUpdate update) {
-        StartOffsetRules.commitOffered(update);
+        StartOffsetRules.settle(update);
         var wait = update.progress().currentWait();
         if (wait == null) {
             update.add(new SplitRecord.Abandoned(update.group().id()));

@@ -2,13 +2,14 @@ package io.millrace.coordinator.group.split;
 
 import io.millrace.coordinator.group.offset.OffsetCommitRules;
 import io.millrace.coordinator.group.offset.OffsetFetchRules;
+import io.millrace.coordinator.group.state.ClassicGroup;
+import io.millrace.coordinator.group.state.ClassicGroupState;
 import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
-import io.millrace.coordinator.group.state.SplitProgress;
 import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.model.PartitionId;
 import io.millrace.model.statemachine.Decision;
@@ -17,18 +18,14 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Offers offset 0 in the children to a group that was running at a growth, but had not committed yet.
+/// Takes the offsets that a growth has set back from a group that has never committed. It would read the children
+/// again after each restart.
 ///
-/// With a committed offset, a group that never commits would read the children again after each restart. So an
-/// offer holds for one assignment, and only the group's first commit makes it durable. Groups that begin after the
-/// growth get no offer: their clients apply `auto.offset.reset`.
+/// Such an offset is provisional: it is stored for as long as the group cannot read the child. Then it becomes an
+/// offer to the current assignment, which only a commit of the group makes durable again.
 public final class StartOffsetRules {
 
     private StartOffsetRules() {}
-
-    static void offerFirstRecord(SplitUpdate update, PartitionId child) {
-        update.add(new SplitRecord.OfferChanged(update.group().id(), child, SplitProgress.NOT_TAKEN));
-    }
 
     /// Decides an OffsetFetch.
     public static Decision<GroupCommand, GroupRecord, GroupResponse> fetch(
@@ -42,25 +39,15 @@ public final class StartOffsetRules {
                 var owners = update.owners(topic);
                 owners.keySet().retainAll(new HashSet<>(asked.partitions()));
                 owners.forEach((partition, owner) -> {
-                    if (takeOffer(update, topic, partition, owner)) offered.add(new PartitionId(topic.id(), partition));
+                    var id = new PartitionId(topic.id(), partition);
+                    var taker = update.progress().offers().get(id);
+                    if (owner.assignmentId().equals(taker)) offered.add(id);
+                    else if (taker != null) update.add(new SplitRecord.OfferChanged(group.id(), id, null));
                 });
                 SplitWaitRules.onBegun(update, topic, owners.keySet());
             }
         update.add(OffsetFetchRules.decide(group, fetch, offered));
         return update.decision();
-    }
-
-    /// While the child is awaited, no earlier assignment can have read it.
-    private static boolean takeOffer(
-            SplitUpdate update, ClusterView.Topic topic, int partition, SplitUpdate.Member owner) {
-        var child = new PartitionId(topic.id(), partition);
-        var taker = update.progress().offers().get(child);
-        if (taker == null) return false;
-        boolean holds = taker.equals(SplitProgress.NOT_TAKEN)
-                || taker.equals(owner.assignmentId())
-                || update.gate().awaits(topic, partition);
-        update.add(new SplitRecord.OfferChanged(update.group().id(), child, holds ? owner.assignmentId() : null));
-        return holds;
     }
 
     /// Decides an OffsetCommit.
@@ -76,12 +63,27 @@ public final class StartOffsetRules {
         return update.decision();
     }
 
-    /// Turns the offers into offsets, once the group has shown that it commits.
-    static void commitOffered(SplitUpdate update) {
-        if (update.group().offsets().isEmpty()) return;
+    /// Turns provisional offsets into offers, or offers into offsets once the group has shown that it commits.
+    static void settle(SplitUpdate update) {
+        if (update.hasCommits()) commitOffers(update);
+        else if (!(update.group() instanceof ClassicGroup classic)
+                || classic.state() instanceof ClassicGroupState.Stable)
+            for (var topic : update.withSplits(update.subscriptions())) offerReadable(update, topic);
+    }
+
+    private static void offerReadable(SplitUpdate update, ClusterView.Topic topic) {
+        var group = update.group().id();
+        update.owners(topic).forEach((child, owner) -> {
+            if (!update.gate().isProvisional(topic, child) || update.gate().awaits(topic, child)) return;
+            update.add(new GroupRecord.OffsetDeleted(group, topic.name(), child));
+            update.add(new SplitRecord.OfferChanged(group, new PartitionId(topic.id(), child), owner.assignmentId()));
+        });
+    }
+
+    private static void commitOffers(SplitUpdate update) {
         for (var child : update.progress().offers().keySet()) {
             var topic = update.context().cluster().topic(child.topicId());
-            if (topic != null) update.commitIfAbsent(topic, child.index(), 0, -1);
+            if (topic != null) update.startAtZero(topic, child.index(), -1, "");
             update.add(new SplitRecord.OfferChanged(update.group().id(), child, null));
         }
     }

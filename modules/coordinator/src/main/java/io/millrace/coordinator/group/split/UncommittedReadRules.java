@@ -9,6 +9,7 @@ import io.millrace.coordinator.group.state.SplitProgress.Wait;
 import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
+import io.millrace.model.activity.ClientReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ final class UncommittedReadRules {
     /// For a group that has not committed in the parent, or lacks only its last record.
     private static final long TIMEOUT_MS = 45_000;
 
-    /// For a group that has stopped committing amid its records. It is the default of `max.poll.interval.ms`,
+    /// For a group that has stopped amid its records. It is the default of `max.poll.interval.ms`,
     /// after which a member that is merely stuck leaves its group.
     private static final long STALLED_TIMEOUT_MS = 300_000;
 
@@ -127,15 +128,19 @@ final class UncommittedReadRules {
     private static boolean timeOut(
             SplitUpdate update, Map<ProbedParent, ClusterView.Topic> parents, Activity activity) {
         long idleMs = update.nowMs() - activity.activeMs();
-        long pausedAgeMs = update.nowMs() - update.progress().pausedMs();
         boolean isAmidBacklog = activity.ends().entrySet().stream().anyMatch(end -> {
             long committed = committed(update, end.getKey());
             return committed > 0 && end.getValue() - committed > FINISHED_LAG;
         });
         var released = new TreeMap<String, Set<Integer>>();
         parents.forEach((parent, topic) -> {
-            boolean isStalled = !parent.isAtLastRecord() && (isAmidBacklog || committed(update, parent.id()) > 0);
-            if (Math.min(pausedAgeMs, parent.reading().fetchIdleMs()) > MAX_FETCH_IDLE_MS
+            var reading = parent.reading();
+            long pausedAgeMs = update.nowMs() - update.progress().pausedMs(parent.id());
+            boolean hasFetchedAll =
+                    reading.pastAgeMs() != ClientReport.NEVER && reading.pastAgeMs() <= reading.behindAgeMs();
+            boolean isStalled =
+                    !parent.isAtLastRecord() && (!hasFetchedAll || isAmidBacklog || committed(update, parent.id()) > 0);
+            if (Math.min(pausedAgeMs, reading.pastAgeMs()) > MAX_FETCH_IDLE_MS
                     || idleMs < timeoutMs(isStalled, activity)
                     || idleMs < raisedMaxPollMs(update, topic)) return;
             var split = parent.split();

@@ -6,6 +6,9 @@ import io.millrace.model.Split;
 /// Tells whether a consumer group may begin a partition: only when it has passed all splits before it.
 public record SplitGate(Group group, ClusterView cluster) {
 
+    /// The metadata of the offsets that a growth gives a group which has not committed yet.
+    public static final String PROVISIONAL = "set by growth";
+
     /// The assignor of Kafka Streams, whose members fail if their partitions do not match their tasks.
     private static final String STREAMS_ASSIGNOR = "stream";
 
@@ -23,7 +26,9 @@ public record SplitGate(Group group, ClusterView cluster) {
     public boolean withholds(ClusterView.Topic topic, int partition) {
         var wait = progress().currentWait();
         boolean wasRunning = wait != null && wait.withheld().contains(new PartitionId(topic.id(), partition));
-        return (wasRunning || !cluster.pausesFetches()) && committed(topic, partition) >= 0 && awaits(topic, partition);
+        return ((wasRunning && !isProvisional(topic, partition)) || !cluster.pausesFetches())
+                && committed(topic, partition) >= 0
+                && awaits(topic, partition);
     }
 
     /// Whether the group waits at splits at all.
@@ -62,6 +67,11 @@ public record SplitGate(Group group, ClusterView cluster) {
     public long committed(ClusterView.Topic topic, int partition) {
         var offset = group.offsets().committed(topic.name(), partition);
         return offset != null && offset.mayBelongTo(topic.id()) ? offset.offset() : -1;
+    }
+
+    public boolean isProvisional(ClusterView.Topic topic, int partition) {
+        var offset = group.offsets().committed(topic.name(), partition);
+        return offset != null && offset.offset() == 0 && offset.metadata().equals(PROVISIONAL);
     }
 
     public SplitProgress progress() {

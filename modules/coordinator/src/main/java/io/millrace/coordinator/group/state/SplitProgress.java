@@ -66,18 +66,15 @@ public final class SplitProgress {
         static final Activity NONE = new Activity(0, Map.of(), 0, false);
     }
 
-    /// In [#offers]: no member has asked for the offset yet.
-    public static final String NOT_TAKEN = "";
-
     private final Map<PartitionId, Scan> scans = new HashMap<>();
     private final Map<PartitionId, Long> assumed = new HashMap<>();
     private final Map<PartitionId, Long> begunMs = new HashMap<>();
+    private final Map<PartitionId, Long> pausedMs = new HashMap<>();
     private final Map<PartitionId, String> offers = new LinkedHashMap<>();
     private final Map<String, List<Integer>> heldUp = new TreeMap<>();
     private @Nullable Wait currentWait;
     private Activity activity = Activity.NONE;
     private long nextProbeMs;
-    private long pausedMs;
 
     /// Null unless the group waits. While it does, the timer [TimerKeys#splits] is set.
     public @Nullable Wait currentWait() {
@@ -98,7 +95,7 @@ public final class SplitProgress {
         return begunMs.getOrDefault(parent, 0L);
     }
 
-    /// The children that begin at offset 0 without a commit, each with the assignment that has taken the offer.
+    /// The children that begin at offset 0 without a commit, each with the assignment for which that holds.
     public Map<PartitionId, String> offers() {
         return Collections.unmodifiableMap(offers);
     }
@@ -117,15 +114,16 @@ public final class SplitProgress {
         return nextProbeMs;
     }
 
-    /// When a fetch was last paused for the group.
-    public long pausedMs() {
-        return pausedMs;
+    /// When a fetch was last paused for the member that has this parent.
+    public long pausedMs(PartitionId parent) {
+        return pausedMs.getOrDefault(parent, 0L);
     }
 
     long heapBytes() {
         int entries = scans.size()
                 + assumed.size()
                 + begunMs.size()
+                + pausedMs.size()
                 + offers.size()
                 + activity.ends().size();
         return entries * Group.PARTITION_BYTES;
@@ -144,7 +142,8 @@ public final class SplitProgress {
             case SplitRecord.OfferChanged changed -> offers.compute(changed.child(), (_, _) -> changed.taker());
             case SplitRecord.ActivityChanged changed -> activity = changed.activity();
             case SplitRecord.ProbeScheduled scheduled -> nextProbeMs = scheduled.timeMs();
-            case SplitRecord.FetchPaused paused -> pausedMs = paused.timeMs();
+            case SplitRecord.FetchPaused paused ->
+                paused.parents().forEach(parent -> pausedMs.put(parent, paused.timeMs()));
             case SplitRecord.HeldUp(var _, var topic, var partitions) ->
                 heldUp.compute(topic, (_, _) -> partitions.isEmpty() ? null : partitions);
             case SplitRecord.TimedOut _, SplitRecord.Abandoned _ -> {}

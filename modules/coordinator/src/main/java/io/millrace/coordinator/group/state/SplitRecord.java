@@ -25,7 +25,8 @@ public sealed interface SplitRecord extends GroupRecord, Ephemeral {
 
     record ProbeScheduled(String group, long timeMs) implements SplitRecord {}
 
-    record FetchPaused(String group, long timeMs) implements SplitRecord {}
+    /// @param parents of the member whose fetch it is
+    record FetchPaused(String group, List<PartitionId> parents, long timeMs) implements SplitRecord {}
 
     /// @param partitions all that are held up in the topic now
     record HeldUp(String group, String topic, List<Integer> partitions) implements SplitRecord {}
