@@ -84,11 +84,23 @@ record ConsumerPositions(
             position = piece.shift() + offset;
             isBehind = offset < piece.dataEnd() && hasRecords(piece);
         }
-        var last = pieces.getLast();
+        var last = lastReadable(partition.topicId(), pieces);
         if (lastCommit > position) doubts.add(Kind.BEHIND, partition.index(), lastCommit);
-        else if (isBehind && pieces.stream().anyMatch(piece -> hadMembers(piece.part())))
+        else if (isBehind
+                && position < last.shift() + last.end()
+                && pieces.stream().anyMatch(piece -> hadMembers(piece.part())))
             doubts.add(Kind.UNCOMMITTED, partition.index(), last.shift() + last.end());
         return new GroupOffsets.Entry(partition, position, metadata);
+    }
+
+    /// A view goes with its source, so nobody has read a later topic through it unless it was created again too.
+    private Piece lastReadable(Uuid topic, List<Piece> pieces) {
+        var view = image.view(topic);
+        return pieces.reversed().stream()
+                .filter(piece -> view.isEmpty()
+                        || piece.part().image().readableTopic(view.get().name()).isPresent())
+                .findFirst()
+                .orElse(pieces.getFirst());
     }
 
     /// Whether the group is known to have begun a later topic at its first record: as a running group after a

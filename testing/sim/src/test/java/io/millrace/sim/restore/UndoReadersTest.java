@@ -3,6 +3,7 @@ package io.millrace.sim.restore;
 import static io.millrace.sim.restore.UndoTest.assertHas;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.link.LinkRequest;
@@ -13,6 +14,7 @@ import io.millrace.sim.client.SiteMember;
 import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.store.StoreFault;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -161,6 +163,17 @@ class UndoReadersTest {
         assertEquals(-1, epochAfterCommit(site));
         shop.restore(null);
         assertEquals(-1, epochAfterCommit(site));
+    }
+
+    @Test
+    void theCommandForAReaderOfAViewSkipsNothingThatWasWrittenWithoutTheView() {
+        shop.sites.ok(site.admin.createTopic("v", -1, -1, Map.of("view.source", "t", "view.filter", "NOT EXISTS h")));
+        site.commit("g", "v", 0, 3);
+        site.commit("g", "v", 1, 4);
+        site.join(SiteMember.Kind.CONSUMER, "g", "v");
+        recreate();
+        var warnings = shop.restore(null);
+        assertTrue(warnings.contains("--partition 0 --to 4 ") && !warnings.contains("--to 6"), warnings);
     }
 
     @Test
