@@ -43,7 +43,8 @@ import org.junit.jupiter.api.Test;
 /// topic, and Prometheus raises no alert meanwhile.
 ///
 /// Each application runs twice. Records are written before each run, and during it. Between the runs, one topic is
-/// deleted and restored, and the readers of another topic move to its mirror.
+/// deleted and restored, the readers of another topic move to its mirror, and groups without offsets cease to
+/// wait at splits.
 @MillraceOnly("Kafka has no splits, views, restores or links")
 @Tag("full")
 @Tag("protocol")
@@ -108,6 +109,7 @@ class ReaderHabitsScenario {
         run(node, "topic delete restored --yes");
         run(node, "topic restore restored");
         run(node, "link promote east --yes");
+        run(node, "topic alter grown --config split.wait.groups=existing");
         isCutOver = true;
         var second = runApplications(3);
 

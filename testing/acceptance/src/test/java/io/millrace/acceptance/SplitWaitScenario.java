@@ -8,12 +8,14 @@ import io.millrace.cli.CliRun;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -36,6 +38,9 @@ class SplitWaitScenario {
     private final BrokerProcess broker;
     private final String topic;
     private final String group;
+
+    /// Of the members; empty for the default, which is unique.
+    private String clientId = "";
 
     SplitWaitScenario(BrokerProcess broker) {
         this.broker = broker;
@@ -123,6 +128,28 @@ class SplitWaitScenario {
     }
 
     @Test
+    void whyNamesTheClientIdThatAGroupSharesWithAWaitingGroup() {
+        write(0, "parent");
+        grow();
+        clientId = topic;
+        try (var waiting = member(topic, group + ".waiting", "classic", "earliest");
+                var member = member(topic, group, "classic", "earliest")) {
+            var both = List.of(waiting, member);
+            for (var each : both) joinPaused(each);
+            for (var each : both) each.resume(each.assignment());
+            for (var each : both) assertEquals(List.of("parent"), poll(each));
+            member.commitSync();
+            Await.until("the cause", () -> {
+                for (var each : both)
+                    assertEquals(0, each.poll(Duration.ofMillis(50)).count());
+                return run("why " + group).out().contains("the same client.id");
+            });
+            waiting.commitSync();
+            assertEquals(List.of("child"), poll(member));
+        }
+    }
+
+    @Test
     void theGroupsOfKafkasConsoleConsumerDoNotWait() {
         write(0, "parent");
         grow();
@@ -136,6 +163,19 @@ class SplitWaitScenario {
             assertEquals(Set.of("parent", "child"), values);
             assertFalse(run("why " + groupId).out().contains("after a timeout"));
         }
+    }
+
+    private void joinPaused(KafkaConsumer<String, String> member) {
+        member.subscribe(List.of(topic), new ConsumerRebalanceListener() {
+            @Override
+            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+
+            @Override
+            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                member.pause(partitions);
+            }
+        });
+        awaitAssignment(member);
     }
 
     private void awaitHeldUp(KafkaConsumer<String, String> member) {
@@ -193,6 +233,7 @@ class SplitWaitScenario {
         var settings = new HashMap<String, Object>();
         settings.put("bootstrap.servers", broker.bootstrap());
         settings.put("group.id", groupId);
+        settings.put("client.id", clientId);
         settings.put("group.protocol", protocol);
         settings.put("auto.offset.reset", reset);
         settings.put("enable.auto.commit", false);

@@ -92,12 +92,23 @@ public final class SplitWaitHistory {
                 timedOut.add(1);
                 put(group, State.TIMED_OUT, topic, partitions);
             }
+            case SplitRecord.ClientIdShared shared -> onShared(shared);
             case SplitRecord.Abandoned(var group) -> {
                 for (var entry : List.copyOf(groups.getOrDefault(group, List.of())))
                     if (entry.report().state() == State.WAITING) onAbandoned(group, entry.report());
             }
             default -> {}
         }
+    }
+
+    private void onShared(SplitRecord.ClientIdShared shared) {
+        var entries = groups.getOrDefault(shared.group(), List.of());
+        if (entries.stream().noneMatch(entry -> entry.is(State.SHARED_CLIENT_ID, shared.topic())))
+            LOG.warn(
+                    "group {} may be held up in {} by another group with its client.id, which waits at a split",
+                    shared.group(),
+                    shared.topic());
+        put(shared.group(), State.SHARED_CLIENT_ID, shared.topic(), shared.partitions());
     }
 
     private void onAbandoned(String group, SplitWaitReport wait) {

@@ -23,6 +23,7 @@ record CandidatesField(List<Integer> coordinators, List<ChildFetches.Candidate> 
                 .compactString(fetches.clientId())
                 .arrayLength(fetches.offsets().size());
         fetches.offsets().forEach((child, offset) -> out.varint(child).int64(offset));
+        out.array(fetches.contested(), out::varint);
         // with this filter, an older release lists no group
         return PrivateTag.CANDIDATE_GROUPS.add(
                 Utils.toArray(out.toBuffer()), new ListGroupsRequestData().setStatesFilter(List.of("Dead")));
@@ -33,9 +34,10 @@ record CandidatesField(List<Integer> coordinators, List<ChildFetches.Candidate> 
                 .find(request)
                 .map(KafkaFieldReader::new)
                 .map(in -> {
-                    var fetches = new ChildFetches(in.uuid(), in.string(true), new TreeMap<>());
+                    var fetches = new ChildFetches(in.uuid(), in.string(true), new TreeMap<>(), new TreeSet<>());
                     for (int left = in.arrayLength(true); left > 0; left--)
                         fetches.offsets().put(in.varint(), in.int64());
+                    fetches.contested().addAll(in.array(in::varint));
                     return fetches;
                 });
     }

@@ -3,14 +3,12 @@ package io.millrace.broker.pause;
 import io.millrace.model.activity.ChildFetches;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /// The readers with one client id that want the first record of one child, and the groups for which each waits.
 ///
@@ -92,16 +90,14 @@ final class ChildReaders {
         }
     }
 
-    /// The groups that hold up several readers, of which only one can be theirs.
-    Set<String> ambiguousGroups() {
-        var ambiguous = new TreeSet<String>();
-        var firsts = new HashMap<String, Reader>();
-        for (var reader : readers.values())
-            for (var group : reader.waiting.keySet()) {
-                var first = firsts.putIfAbsent(group, reader);
-                if (first != null && first.latest.timeNs() - reader.arrivedNs >= TOGETHER_NS) ambiguous.add(group);
-            }
-        return ambiguous;
+    /// Whether a group has held up several readers for a while, of which only one can be its member.
+    boolean isContested(long nowNs) {
+        var groups = new HashSet<String>();
+        for (var reader : readers.values()) {
+            if (nowNs - reader.arrivedNs < TOGETHER_NS || nowNs - reader.readNs >= TOGETHER_NS) continue;
+            for (var group : reader.waiting.keySet()) if (!groups.add(group)) return true;
+        }
+        return false;
     }
 
     private void update(Reader reader, ChildFetches.Candidate candidate, long askedNs) {

@@ -7,19 +7,22 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The paused fetches of one client id in one topic or view, on one event loop. One survey at a time covers them
 /// all, and only fetches cause surveys.
 final class ClientPauses {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientPauses.class);
     private static final long SURVEY_INTERVAL_NS = Duration.ofMillis(400).toNanos();
 
-    private final Function<Map<Integer, Long>, Promise<CandidateSurvey.Result>> survey;
+    /// Asks the coordinators; see `ChildFetches`.
+    @FunctionalInterface
+    interface Survey {
+        Promise<CandidateSurvey.Result> run(Map<Integer, Long> offsets, Set<Integer> contested);
+    }
+
+    private final Survey survey;
     private final Loop loop;
     private final Clock clock;
     private final Map<Integer, ChildReaders> children = new TreeMap<>();
@@ -31,10 +34,9 @@ final class ClientPauses {
     private @Nullable Promise<Boolean> next;
 
     private boolean isSurveying;
-    private boolean hasWarned;
     private long surveyedNs;
 
-    ClientPauses(Function<Map<Integer, Long>, Promise<CandidateSurvey.Result>> survey, Loop loop, Clock clock) {
+    ClientPauses(Survey survey, Loop loop, Clock clock) {
         this.survey = survey;
         this.loop = loop;
         this.clock = clock;
@@ -73,24 +75,18 @@ final class ClientPauses {
         next = null;
         isSurveying = true;
         surveyedNs = clock.monotonicNs();
-        survey.apply(asked).thenAccept(result -> {
+        var contested = new TreeSet<Integer>();
+        children.forEach((child, readers) -> {
+            if (readers.isContested(surveyedNs)) contested.add(child);
+        });
+        survey.run(asked, contested).thenAccept(result -> {
             children.forEach((child, readers) -> {
-                if (!asked.containsKey(child)) return;
-                readers.onSurvey(result, surveyedNs);
-                if (!hasWarned) warnOf(readers.ambiguousGroups());
+                if (asked.containsKey(child)) readers.onSurvey(result, surveyedNs);
             });
             isSurveying = false;
             done.complete(true);
             surveyIfWanted();
         });
-    }
-
-    private void warnOf(Set<String> groups) {
-        hasWarned = !groups.isEmpty();
-        if (hasWarned)
-            LOG.warn(
-                    "groups {} wait at a split, and hold up other readers with their client.id; give each application its own",
-                    groups);
     }
 
     /// See [ChildReaders#expire].

@@ -44,7 +44,9 @@ final class PauseTable {
 
     private ClientPauses newClient(Key key) {
         return new ClientPauses(
-                offsets -> survey.run(new ChildFetches(key.topicId(), key.clientId(), offsets)), loop, clock);
+                (offsets, contested) -> survey.run(new ChildFetches(key.topicId(), key.clientId(), offsets, contested)),
+                loop,
+                clock);
     }
 
     private void expire() {

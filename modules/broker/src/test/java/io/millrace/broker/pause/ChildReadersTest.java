@@ -1,6 +1,8 @@
 package io.millrace.broker.pause;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.activity.ChildFetches;
 import java.util.ArrayList;
@@ -63,7 +65,7 @@ class ChildReadersTest {
         assertPausedAfter(2, "fast", "slow");
         pass("fast");
         assertPausedAfter(100, "fast", "slow");
-        assertEquals(Set.of("slow"), readers.ambiguousGroups());
+        assertTrue(readers.isContested(nowNs));
         pass("slow");
         assertPausedAfter(1);
     }
@@ -75,6 +77,7 @@ class ChildReadersTest {
         fetching.clear();
         fetching.put("again", "/10.0.0.9");
         assertPausedAfter(100, "again");
+        assertFalse(readers.isContested(nowNs));
     }
 
     @Test

@@ -41,6 +41,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         PARTITIONER,
         LATE_BATCHES,
         SPLIT_WAIT_ENDED,
+        SHARED_CLIENT_ID,
         DEMOTED,
         OUT_OF_SYNC;
 

@@ -201,12 +201,12 @@ public final class Inquiry {
         }
         causes.addAll(SplitWaitCauses.current(kafka, group, description));
         if (causes.isEmpty()) causes.addAll(members.findSlowness());
-        causes.addAll(SplitWaitCauses.ended(kafka, group, description));
+        long lag = backlogs.stream().mapToLong(Backlog::lag).sum();
+        causes.addAll(SplitWaitCauses.recent(kafka, group, description, lag > 0));
         unknownTopics.addAll(description.subscribedTopics());
         for (var member : description.members())
             unknownTopics.removeAll(member.partitions().keySet());
         findMissingTopics(unknownTopics);
-        long lag = backlogs.stream().mapToLong(Backlog::lag).sum();
         if (lag == 0) return causes.isEmpty() && !backlogs.isEmpty() ? "is not behind" : "has no known lag";
         return (causes.isEmpty() ? "keeps up, with %s to read" : "is %s behind")
                 .formatted(Phrases.count(lag, "record"));

@@ -24,12 +24,14 @@ final class SplitWaitCauses {
                 .toList();
     }
 
-    static List<Cause> ended(RequestSender kafka, String group, GroupDescription description)
+    static List<Cause> recent(RequestSender kafka, String group, GroupDescription description, boolean hasLag)
             throws IOException, InterruptedException {
         var causes = new ArrayList<Cause>();
         if (description.isShared()) return causes;
         for (var wait : SplitWaits.of(kafka, group)) {
             var partitions = Phrases.numbered("partition", wait.partitions().stream()) + " of " + wait.topic();
+            if (wait.state() == SplitWaitReport.State.SHARED_CLIENT_ID && hasLag)
+                causes.add(sharedId(group, wait.topic()));
             if (wait.state() == SplitWaitReport.State.TIMED_OUT)
                 causes.add(endedWithoutCommit(
                         group,
@@ -43,6 +45,15 @@ final class SplitWaitCauses {
                                 .formatted(partitions)));
         }
         return causes;
+    }
+
+    private static Cause sharedId(String group, String topic) {
+        return new Cause(
+                Cause.Kind.SHARED_CLIENT_ID,
+                "In the last hour, another group with the same client.id has waited for new partitions of %s. Their fetches look alike, so this group may have to wait too."
+                        .formatted(topic),
+                "Start the application again with a client.id of its own. This shows its members:",
+                "millrace group describe " + argument(group));
     }
 
     private static Cause endedWithoutCommit(String group, String summary) {

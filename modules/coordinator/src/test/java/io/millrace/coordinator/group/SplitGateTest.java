@@ -423,7 +423,7 @@ class SplitGateTest {
     private Set<Integer> readable() {
         var readable = owned();
         var offsets = readable.stream().collect(Collectors.toMap(partition -> partition, _ -> SPLIT));
-        var fetches = new ChildFetches(cluster.id(TOPIC), "app", offsets);
+        var fetches = new ChildFetches(cluster.id(TOPIC), "app", offsets, Set.of());
         shard.call(GroupResponse.CandidatesFound.class, token -> new GroupCommand.FindCandidates(token, fetches))
                 .candidates()
                 .forEach(candidate -> readable.removeAll(candidate.awaited()));

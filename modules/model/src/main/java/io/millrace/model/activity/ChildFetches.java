@@ -9,7 +9,8 @@ import org.apache.kafka.common.Uuid;
 ///
 /// @param clientId see [ClientIdentity#shortened]
 /// @param offsets  the log start offsets, by partition
-public record ChildFetches(Uuid topicId, String clientId, Map<Integer, Long> offsets) {
+/// @param contested the partitions in which one group holds up several readers
+public record ChildFetches(Uuid topicId, String clientId, Map<Integer, Long> offsets, Set<Integer> contested) {
 
     /// A group of the topic that has members with that client id.
     ///

@@ -30,6 +30,7 @@ final class Application {
     private @Nullable ConsumerProcess process;
     private boolean hasCommitted;
     private boolean hasBegunAtEnd;
+    private boolean hadPositionWithoutEpoch;
 
     Application(Cell cell, String group, String topic, int workMs, SimulationContext simulation) {
         this.cell = cell;
@@ -85,7 +86,14 @@ final class Application {
         return hasBegunAtEnd;
     }
 
+    /// At the end of the previous phase.
+    boolean hadPositionWithoutEpoch() {
+        return hadPositionWithoutEpoch;
+    }
+
     void endPhase() {
+        hadPositionWithoutEpoch =
+                cell.presence() == Cell.Presence.RUNNING && process != null && process.hasPositionWithoutEpoch();
         processed.clear();
         hasBegunAtEnd = false;
     }

@@ -82,6 +82,12 @@ final class ConsumerProcess {
                         && nowMs() - activeMs > AUTO_COMMIT_MS + 2_000);
     }
 
+    boolean hasPositionWithoutEpoch() {
+        return !hasExited
+                && cursors.values().stream()
+                        .anyMatch(cursor -> cursor.fetchOffset > 0 && cursor.epochBefore(cursor.fetchOffset) < 0);
+    }
+
     private void poll() {
         if (!mustStop && !isFinished()) {
             step().thenAccept(_ -> client.kafka.loop().execute(this::poll));

@@ -23,6 +23,9 @@ enum KnownDifference {
     /// A job exits because it is idle, in a wait at a split that no commit ends. Its coordinator reports that.
     LEFT_WHILE_WAITING,
 
+    /// A running member has a position without a leader epoch, and takes it to another leader of the new topic.
+    KEPT_POSITION,
+
     /// A stopped group begins all partitions of the new topic at their first records. In the plain topic, it
     /// goes to the end of a partition in which it has not committed.
     SKIPS_LESS;
@@ -35,7 +38,8 @@ enum KnownDifference {
 
     /// @param warnings of the restore
     /// @param waits    what the group's coordinator reports
-    record Facts(Comparison comparison, Phase phase, List<String> warnings, List<SplitWaitReport.State> waits) {}
+    record Facts(
+            Comparison comparison, Phase phase, int nodes, List<String> warnings, List<SplitWaitReport.State> waits) {}
 
     static Optional<KnownDifference> find(Facts facts) {
         return Stream.of(values())
@@ -67,6 +71,15 @@ enum KnownDifference {
                                 ? commitsTooLittle(habit) || comparison.tested.hasBegunAtEnd()
                                 : comparison.hasDiffered()
                                         && (comparison.missed().isEmpty() || comparison.tested.hasBegunAtEnd()));
+            case KEPT_POSITION ->
+                facts.nodes() > 1
+                        && facts.phase() == Phase.EVENT
+                        && comparison.tested.hadPositionWithoutEpoch()
+                        && comparison.extra().isEmpty()
+                        && (kind == TopicKind.RECREATED
+                                || facts.warnings().stream()
+                                        .anyMatch(line -> line.contains(
+                                                "group %s may have skipped".formatted(comparison.tested.group))));
             case SKIPS_LESS ->
                 kind == TopicKind.RECREATED
                         && comparison.twin.hasBegunAtEnd()

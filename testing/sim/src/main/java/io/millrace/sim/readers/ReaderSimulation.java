@@ -154,7 +154,7 @@ public final class ReaderSimulation implements Simulation {
         var extra = comparison.extra();
         if (!skipped.isEmpty() || !extra.isEmpty()) {
             steps.timeline().runFor(1_000);
-            var facts = new KnownDifference.Facts(comparison, phase, warnings, waits(comparison, topics));
+            var facts = new KnownDifference.Facts(comparison, phase, site.size(), warnings, waits(comparison, topics));
             var text = "%s, %s: skipped %s, extra %s".formatted(comparison.cell, phase, skipped, extra);
             var known = KnownDifference.find(facts).orElseThrow(() -> new InvariantViolation("N5", text));
             simulation.trace(() -> "known difference %s: %s".formatted(known, text));

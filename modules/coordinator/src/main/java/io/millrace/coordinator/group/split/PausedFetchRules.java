@@ -43,11 +43,24 @@ public final class PausedFetchRules {
                     .toList();
             if (addresses.isEmpty()) continue;
             candidates.add(new ChildFetches.Candidate(group.id(), addresses, pause(update, topic, find.fetches())));
+            reportIfHeldByOthers(update, topic, find.fetches());
             changes.add(update.decision());
         }
         return Decision.<GroupCommand, GroupRecord, GroupResponse>reply(
                         find.token(), new GroupResponse.CandidatesFound(candidates))
                 .and(changes);
+    }
+
+    private static void reportIfHeldByOthers(SplitUpdate update, ClusterView.Topic topic, ChildFetches fetches) {
+        var gate = update.gate();
+        var children = fetches.contested().stream()
+                .filter(update.owners(topic)::containsKey)
+                .filter(child -> fetches.offsets().containsKey(child) && !gate.awaits(topic, child))
+                .filter(child ->
+                        gate.committed(topic, child) <= fetches.offsets().getOrDefault(child, 0L))
+                .toList();
+        if (!children.isEmpty())
+            update.add(new SplitRecord.ClientIdShared(update.group().id(), topic.name(), children));
     }
 
     /// A fetch is not the group's if the group has no such partition, or has committed a later offset there.

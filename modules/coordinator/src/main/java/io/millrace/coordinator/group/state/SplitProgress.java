@@ -146,7 +146,7 @@ public final class SplitProgress {
                 paused.parents().forEach(parent -> pausedMs.put(parent, paused.timeMs()));
             case SplitRecord.HeldUp(var _, var topic, var partitions) ->
                 heldUp.compute(topic, (_, _) -> partitions.isEmpty() ? null : partitions);
-            case SplitRecord.TimedOut _, SplitRecord.Abandoned _ -> {}
+            case SplitRecord.TimedOut _, SplitRecord.ClientIdShared _, SplitRecord.Abandoned _ -> {}
         }
     }
 }

@@ -34,6 +34,9 @@ public sealed interface SplitRecord extends GroupRecord, Ephemeral {
     /// For reports: these partitions no longer wait for a commit.
     record TimedOut(String group, String topic, List<Integer> partitions) implements SplitRecord {}
 
+    /// For reports: the fetches of these partitions seem to be paused for another group.
+    record ClientIdShared(String group, String topic, List<Integer> partitions) implements SplitRecord {}
+
     /// For reports: if partitions were still held up, the last member has left without them.
     record Abandoned(String group) implements SplitRecord {}
 }
