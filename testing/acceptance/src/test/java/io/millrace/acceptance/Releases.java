@@ -14,7 +14,7 @@ final class Releases {
     /// The commit of the latest release, 0.5.
     static final String PREVIOUS = "159a626";
 
-    /// The commit of release 0.4, the latest whose feature level is below that of this build.
+    /// The commit of release 0.4, whose feature level is lower still.
     static final String WITH_LOWER_LEVEL = "5f0c0e3";
 
     /// The releases whose programs must work with this build, the oldest first.

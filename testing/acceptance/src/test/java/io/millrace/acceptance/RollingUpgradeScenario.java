@@ -9,9 +9,16 @@ import io.millrace.cli.CliRun;
 import io.millrace.metadata.image.ClusterLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingUpgradeScenario {
 
     private static final int NODES = 3;
+    private static final String GROWN = "grown";
 
-    /// Only after the older release does `cluster upgrade` have a feature level to raise.
     @ParameterizedTest
     @ValueSource(strings = {Releases.PREVIOUS, Releases.WITH_LOWER_LEVEL})
     void noRecordFailsOrIsLostRepeatedOrReordered(String commit, @TempDir Path store) throws Exception {
@@ -54,6 +61,8 @@ class RollingUpgradeScenario {
                     "--partitions=" + CheckedTraffic.PARTITIONS,
                     "--replicas=3",
                     "--if-not-exists");
+            boolean hasSplits = commit.equals(Releases.PREVIOUS);
+            if (hasSplits) growTopic(bootstrap);
             try (var traffic = new CheckedTraffic(bootstrap)) {
                 traffic.awaitProgress();
                 for (int id = 1; id <= NODES; id++) {
@@ -65,7 +74,10 @@ class RollingUpgradeScenario {
                     // A node of the new release must also lead followers of the previous release.
                     awaitSuccess(bootstrap, "topic", "elect-leaders");
                     traffic.awaitProgress();
+                    // the older nodes would not pause the fetches of the child
+                    if (hasSplits && id == 1) assertEquals(1, partitionsOfANewGroup(cluster));
                 }
+                if (hasSplits) Await.until("a new group gets the child", () -> partitionsOfANewGroup(cluster) == 2);
                 for (var release : List.of(previous, new Millrace())) {
                     cluster.awaitHealthy();
                     cluster.stop(1);
@@ -85,6 +97,46 @@ class RollingUpgradeScenario {
                 assertTrue(AllSnapshotsScenario.registerSchema(cluster.node(1), "First") > 10_000);
             }
         }
+    }
+
+    private static void growTopic(String bootstrap) {
+        awaitSuccess(bootstrap, "topic", "create", GROWN, "--partitions=1", "--replicas=3", "--if-not-exists");
+        awaitSuccess(bootstrap, "produce", GROWN, "before the growth");
+        awaitSuccess(bootstrap, "topic", "alter", GROWN, "--partitions=2", "--keep-order");
+    }
+
+    /// How many partitions of the grown topic node 1 assigns to a group that has committed nothing.
+    private static int partitionsOfANewGroup(Cluster cluster) {
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                cluster.bootstrap(),
+                "group.id",
+                newGroupOf(cluster, 1),
+                "group.protocol",
+                "consumer",
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                false);
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of(GROWN));
+            Await.until("an assignment", () -> {
+                member.poll(Duration.ofMillis(50));
+                return !member.assignment().isEmpty();
+            });
+            return member.assignment().size();
+        }
+    }
+
+    private static String newGroupOf(Cluster cluster, int coordinator) {
+        return Await.value("a group of node " + coordinator, Await.DEFAULT_TIMEOUT, () -> {
+            var request =
+                    new FindCoordinatorRequestData().setKey(UUID.randomUUID().toString());
+            try (var rpc = RawConnection.connect(cluster.node(coordinator))) {
+                FindCoordinatorResponseData found = rpc.call(ApiKeys.FIND_COORDINATOR, 3, request);
+                return Optional.of(request.key()).filter(_ -> found.nodeId() == coordinator);
+            }
+        });
     }
 
     private static void awaitNodesOfRelease(String bootstrap, String release, int count) {

@@ -1,6 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.pause.FetchPauses;
+import io.millrace.broker.pause.PausingBrokers;
 import io.millrace.coordinator.group.GroupStateMachine;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -44,11 +45,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,7 @@ public final class GroupCoordinator
     private final GroupHistory history;
     private final SplitWaitHistory waitHistory;
     private final FetchPauses fetchPauses;
+    private final PerShard<PausingBrokers> pausingBrokers;
     private final LogStartReports logStarts;
 
     /// @param shareStates the state of share groups
@@ -81,7 +84,14 @@ public final class GroupCoordinator
         this.history = new GroupHistory(context.clock());
         this.waitHistory = new SplitWaitHistory(context.clock(), context.metrics());
         this.fetchPauses = new FetchPauses(shards, clients::of, context.clock());
-        var kind = new Kind(this::report, config, fileTasks, shareStates, partitionEnds(), clients);
+        this.pausingBrokers = new PerShard<>(
+                shards,
+                shard -> new PausingBrokers(
+                        context.nodeId(),
+                        shard,
+                        clients.of(shard),
+                        () -> executeOn(shard, new GroupCommand.MetadataChanged(clusterView(shard), Set.of()))));
+        var kind = new Kind(this::clusterView, this::report, config, fileTasks, shareStates, partitionEnds(), clients);
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         this.logStarts = new LogStartReports(this, partitionStarts(), context.clock());
         var lagBudget = new LagBudget(context.metrics().maxSeries());
@@ -140,16 +150,18 @@ public final class GroupCoordinator
         coordinators.onMetadataUpdate(shard);
         consumerRetention.onMetadataUpdate(shard);
         var delta = shard.image().deltaSince(before);
-        for (var topic : delta.deleted()) onDeleted(shard, topic.name(), topic.id());
-        for (var view : delta.deletedViews()) onDeleted(shard, view.name(), view.id());
-        ImageClusterView.metadataChanged(shard.image(), delta)
-                .ifPresent(changed ->
-                        coordinators.coordinatorsOn(shard).forEach(coordinator -> coordinator.execute(changed)));
+        for (var topic : delta.deleted()) executeOn(shard, new GroupCommand.TopicDeleted(topic.name(), topic.id()));
+        for (var view : delta.deletedViews()) executeOn(shard, new GroupCommand.TopicDeleted(view.name(), view.id()));
+        clusterView(shard).metadataChanged(delta).ifPresent(changed -> executeOn(shard, changed));
+        if (delta.nodesChanged()) pausingBrokers.of(shard).refresh();
     }
 
-    private void onDeleted(Shard shard, String topic, Uuid id) {
-        var deleted = new GroupCommand.TopicDeleted(topic, id);
-        coordinators.coordinatorsOn(shard).forEach(coordinator -> coordinator.execute(deleted));
+    private ImageClusterView clusterView(Shard shard) {
+        return new ImageClusterView(shard.image(), pausingBrokers.of(shard).areAll());
+    }
+
+    private void executeOn(Shard shard, GroupCommand command) {
+        coordinators.coordinatorsOn(shard).forEach(coordinator -> coordinator.execute(command));
     }
 
     /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.
@@ -228,6 +240,7 @@ public final class GroupCoordinator
             lagMonitors.of(shard).startRound(sources);
             progress.refresh(coordinated);
             splitWaits.of(shard).refresh(coordinated);
+            pausingBrokers.of(shard).refresh();
         });
     }
 
@@ -243,6 +256,7 @@ public final class GroupCoordinator
     }
 
     private record Kind(
+            Function<Shard, ImageClusterView> views,
             Consumer<GroupRecord> reporter,
             GroupCoordinatorConfig config,
             FileTaskRunner fileTasks,
@@ -306,7 +320,7 @@ public final class GroupCoordinator
 
         @Override
         public GroupCommand loadedCommand(Shard shard) {
-            return new GroupCommand.Loaded(new ImageClusterView(shard.image()));
+            return new GroupCommand.Loaded(views.apply(shard));
         }
 
         @Override

@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Adapts a cluster metadata image to the [ClusterView] of the group coordinator. Copies nothing: images are
 /// immutable.
-record ImageClusterView(ClusterImage image) implements ClusterView {
+///
+/// @param pausesFetches see [ClusterView#pausesFetches]
+record ImageClusterView(ClusterImage image, boolean pausesFetches) implements ClusterView {
 
-    /// Returns the command that notifies groups of a new image, or empty if the image changes neither partitions
+    /// Returns the command that notifies groups of this image, or empty if the image changes neither partitions
     /// nor splits nor settings that concern groups.
-    static Optional<MetadataChanged> metadataChanged(ClusterImage image, ImageDelta delta) {
+    Optional<MetadataChanged> metadataChanged(ImageDelta delta) {
         var topics = new TreeSet<String>();
         delta.created().forEach(topic -> topics.add(topic.name()));
         delta.deleted().forEach(topic -> topics.add(topic.name()));
@@ -54,8 +56,9 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
         if (delta.levelChanged()) image.views().forEach(view -> topics.add(view.name()));
         boolean hasSettings =
                 delta.levelChanged() || delta.configs().stream().anyMatch(resource -> concernsGroups(image, resource));
-        if (topics.isEmpty() && !hasSplitChanged && !hasSettings) return Optional.empty();
-        return Optional.of(new MetadataChanged(new ImageClusterView(image), topics, grown));
+        boolean mayHaveOlderBroker = delta.nodesChanged() && !image.level().includes(ClusterLevel.PAUSED_FETCHES);
+        if (topics.isEmpty() && !hasSplitChanged && !hasSettings && !mayHaveOlderBroker) return Optional.empty();
+        return Optional.of(new MetadataChanged(this, topics, grown));
     }
 
     private static boolean concernsGroups(ClusterImage image, ConfigResource resource) {
@@ -168,11 +171,6 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
                 .orElse(ConfigValues.EMPTY)
                 .get(TopicSettings.SPLIT_WAIT_GROUPS)
                 .equals("all");
-    }
-
-    @Override
-    public boolean pausesFetches() {
-        return image.level().includes(ClusterLevel.PAUSED_FETCHES);
     }
 
     private static int intConfig(Map<String, String> configs, ConfigKey<Integer> key) {

@@ -22,7 +22,7 @@ record CandidateSurvey(Shard shard, Function<Shard, BrokerClients> clients) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /// A timeout closes the connection, and must not fail other requests.
-    private static final int CHANNEL = 3;
+    static final int CHANNEL = 3;
 
     /// @param isComplete whether all coordinators have answered
     record Result(List<ChildFetches.Candidate> candidates, boolean isComplete) {}

@@ -33,12 +33,14 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
 
     /// Loads the coordinator with this cluster metadata.
     void load(ClusterImage image) {
-        run(new GroupCommand.Loaded(new ImageClusterView(image)));
+        run(new GroupCommand.Loaded(new ImageClusterView(image, true)));
     }
 
     /// The cluster metadata has changed.
     void onMetadataUpdate(ClusterImage before, ClusterImage image) {
-        ImageClusterView.metadataChanged(image, image.deltaSince(before)).ifPresent(this::runAll);
+        new ImageClusterView(image, true)
+                .metadataChanged(image.deltaSince(before))
+                .ifPresent(this::runAll);
     }
 
     @Override

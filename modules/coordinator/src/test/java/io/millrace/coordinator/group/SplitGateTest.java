@@ -266,6 +266,45 @@ class SplitGateTest {
     }
 
     @Test
+    void norDoesAGroupThatCommitsOnlyInAnotherTopic() {
+        cluster = cluster.with("other", 1);
+        shard.submit(new GroupCommand.MetadataChanged(cluster, Set.of("other")));
+        var offset = new CommittedOffset(1, -1, "", shard.nowMs(), -1, cluster.id("other"));
+        shard.stateMachine.apply(new GroupRecord.OffsetCommitted(GROUP, "other", 0, offset));
+        aGroupThatNeverCommitsDoesNotReadTheChildrenAgainAfterARebalance();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGroupThatIsResetIntoAChildAndItsParentWaits(Protocol protocol) {
+        growEarlier();
+        for (int partition : ALL) commit(partition, partition == 0 ? SPLIT - 2 : SPLIT + 1);
+        start(protocol);
+        assertSettlesWith(Set.of(0, 1, 3));
+        commit(0, SPLIT);
+        assertSettlesWith(ALL);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGroupThatCommitsOneTooLowDoesNotWaitAgainForAChildThatItHasBegun(Protocol protocol) {
+        growEarlier();
+        for (int partition : ALL) commit(partition, PARENTS.contains(partition) ? SPLIT - 1 : SPLIT + 1);
+        start(protocol);
+        assertSettlesWith(ALL);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNewGroupIsNotAssignedTheChildrenWhileABrokerWouldNotPauseThem(Protocol protocol) {
+        cluster = cluster.withOlderBroker();
+        beginWith(protocol, OffsetLookups.NONE);
+        assertEquals(PARENTS, owned());
+        for (int parent : PARENTS) commit(parent, SPLIT);
+        assertSettlesWith(ALL);
+    }
+
+    @Test
     void aFailoverGivesALaterGroupNoOffsets() {
         growEarlier();
         shard.advance(1_000);
@@ -325,7 +364,17 @@ class SplitGateTest {
     }
 
     @Test
-    void soDoesAMemberThatPausesTheParentForMinutesWhileTheChildrenAreFetched() {
+    void aWaitEndsAfterAnHourInWhichTheParentsAreNeitherFetchedNorCommitted() {
+        beginWith(Protocol.CONSUMER, OffsetLookups.NONE);
+        reading = new ParentReading(OffsetLookups.NONE, ClientReport.NEVER, 30_000);
+        run(3_500_000);
+        assertEquals(PARENTS, readable());
+        run(200_000);
+        assertEquals(ALL, readable());
+    }
+
+    @Test
+    void aMemberKeepsItsOrderIfItPausesTheParentForMinutesWhileTheChildrenAreFetched() {
         beginWith(Protocol.EAGER, OffsetLookups.NONE);
         reading = new ParentReading(OffsetLookups.NONE, 600_000, ClientReport.NEVER);
         for (int second = 0; second < 240; second++) {

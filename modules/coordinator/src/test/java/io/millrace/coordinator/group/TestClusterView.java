@@ -13,9 +13,10 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable [ClusterView] for tests.
-public record TestClusterView(long version, Map<String, Topic> topics, Times times) implements ClusterView {
+public record TestClusterView(long version, Map<String, Topic> topics, Times times, boolean pausesFetches)
+        implements ClusterView {
 
-    public static final TestClusterView NOTHING = new TestClusterView(1, Map.of(), Times.UNSET);
+    public static final TestClusterView NOTHING = new TestClusterView(1, Map.of(), Times.UNSET, true);
 
     /// Creates a topic or changes its number of partitions; 0 deletes it.
     public TestClusterView with(String name, int partitions) {
@@ -28,14 +29,14 @@ public record TestClusterView(long version, Map<String, Topic> topics, Times tim
         var id = before == null ? new Uuid(name.hashCode(), version) : before.id();
         if (partitions > 0)
             next.put(name, new Topic(name, id, new GroupSpec.Topic(partitions, racks), false, Splits.NONE));
-        return new TestClusterView(version + 1, next, times);
+        return new TestClusterView(version + 1, next, times, pausesFetches);
     }
 
     public TestClusterView withView(String name, int partitions) {
         var next = new TreeMap<>(topics);
         var spec = new GroupSpec.Topic(partitions, List.of());
         next.put(name, new Topic(name, new Uuid(name.hashCode(), version), spec, true, Splits.NONE));
-        return new TestClusterView(version + 1, next, times);
+        return new TestClusterView(version + 1, next, times, pausesFetches);
     }
 
     /// Adds or changes splits of a topic, which grows accordingly.
@@ -46,11 +47,15 @@ public record TestClusterView(long version, Map<String, Topic> topics, Times tim
             return new Topic(
                     name, topic.id(), new GroupSpec.Topic(splits.all().getLast().to(), List.of()), false, splits);
         });
-        return new TestClusterView(version + 1, next, times);
+        return new TestClusterView(version + 1, next, times, pausesFetches);
     }
 
     public TestClusterView with(Times now) {
-        return new TestClusterView(version + 1, topics, now);
+        return new TestClusterView(version + 1, topics, now, pausesFetches);
+    }
+
+    TestClusterView withOlderBroker() {
+        return new TestClusterView(version + 1, topics, times, false);
     }
 
     public Uuid id(String name) {

@@ -2,7 +2,6 @@ package io.millrace.metadata.activity;
 
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
-import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.metadata.image.VersionedMessage;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;

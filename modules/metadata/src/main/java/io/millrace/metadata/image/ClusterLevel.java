@@ -99,9 +99,9 @@ public enum ClusterLevel {
     /// Topics grow in key order, and may declare their partitioner. Older releases cannot read a split.
     SPLITS(24),
 
-    /// Groups that start on a topic with splits get all partitions. Older releases do not pause their fetches, and
-    /// do not know `split.wait.groups`.
-    /// Deletions name the groups that had offsets, which older releases would take for running groups.
+    /// All brokers pause the fetches of groups that wait at splits, and know `split.wait.groups`. Deletions name
+    /// the groups that had offsets, which older releases would take for running groups. `retention.consumers`
+    /// deletes the records that a view hides, after which older releases would make its consumers reset.
     PAUSED_FETCHES(25);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.

@@ -2,6 +2,7 @@ package io.millrace.queue.retention;
 
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -127,13 +129,7 @@ public final class ConsumerRetention {
         var nodes = new TreeSet<Integer>();
         if (!queries.isEmpty()) for (var state : coordinators) if (state.hasLeader()) nodes.add(state.leader());
         var answers = nodes.stream()
-                .map(node -> clients.send(
-                                node,
-                                CHANNEL,
-                                ApiKeys.LIST_GROUPS,
-                                LIST_GROUPS,
-                                PrivateTag.SKIPS_HIDDEN.add(GroupPositionsField.newRequest(queries)),
-                                TIMEOUT)
+                .map(node -> clients.send(node, CHANNEL, ApiKeys.LIST_GROUPS, LIST_GROUPS, request(queries), TIMEOUT)
                         .map(outcome -> answer(node, outcome, queries.size())))
                 .toList();
         return Promise.allOf(answers).map(all -> {
@@ -141,6 +137,14 @@ public final class ConsumerRetention {
             all.forEach(positions::add);
             return positions;
         });
+    }
+
+    /// A leader of an older release would make a consumer of a view reset its position at deleted hidden records.
+    private ListGroupsRequestData request(List<PositionQuery> queries) {
+        var request = GroupPositionsField.newRequest(queries);
+        return shard.image().level().includes(ClusterLevel.PAUSED_FETCHES)
+                ? PrivateTag.SKIPS_HIDDEN.add(request)
+                : request;
     }
 
     /// A node that does not respond has not answered for any of its coordinators.

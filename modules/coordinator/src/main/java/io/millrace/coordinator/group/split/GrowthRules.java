@@ -9,6 +9,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.SplitGate;
 import io.millrace.coordinator.group.state.SplitProgress;
+import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.coordinator.group.state.TimerKeys;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Split;
@@ -71,7 +72,12 @@ public final class GrowthRules {
         for (var topic : update.withSplits(read))
             for (var growth : topic.splits().growths())
                 if (isBefore(update, topic, growth)) startAtFirstRecords(update, topic, growth);
-        if (update.progress().currentWait() == null) beginWait(update, false);
+        if (update.progress().currentWait() == null) {
+            // this node may have coordinated the group before, and must not report a wait of that time
+            for (var topic : update.withSplits(update.subscriptions()))
+                if (!group.isEmpty()) update.add(new SplitRecord.HeldUp(group.id(), topic.name(), List.of()));
+            beginWait(update, false);
+        }
         return update.decision();
     }
 
@@ -116,7 +122,7 @@ public final class GrowthRules {
         // a link never replaces an offset that was committed here
         boolean isCopied = update.group().offsets().ofTopic(topic.name()).values().stream()
                 .anyMatch(offset -> offset.leaderEpoch() == CommittedOffset.COPIED);
-        var metadata = update.hasCommits() ? "" : SplitGate.PROVISIONAL;
+        var metadata = update.hasCommits(topic) ? "" : SplitGate.PROVISIONAL;
         for (int child = growth.from(); child < growth.to(); child++)
             update.startAtZero(topic, child, isCopied ? CommittedOffset.COPIED : -1, metadata);
     }
@@ -125,12 +131,14 @@ public final class GrowthRules {
     private static void beginWait(SplitUpdate update, boolean hasGrown) {
         var unassigned = new HashSet<PartitionId>();
         boolean awaitsAny = false;
+        boolean hasCommits = false;
         for (var topic : update.withSplits(update.subscriptions())) {
             unassigned.addAll(update.unassignedChildren(topic));
             awaitsAny |= !update.awaited(topic).isEmpty();
+            hasCommits |= update.hasCommits(topic);
         }
         // nothing is withheld from a group without commits, so it has no reason to put its rebalance off
-        boolean mayWithhold = update.gate().applies() && update.hasCommits();
+        boolean mayWithhold = update.gate().applies() && hasCommits;
         long rebalanceAtMs = hasGrown && mayWithhold ? update.nowMs() + ClassicSplitRules.COMMIT_MS : -1;
         if (!unassigned.isEmpty()) update.setWait(new SplitProgress.Wait(update.nowMs(), unassigned, rebalanceAtMs));
         else if (awaitsAny) update.beginWait();

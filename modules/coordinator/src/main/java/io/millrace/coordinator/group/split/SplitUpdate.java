@@ -122,13 +122,12 @@ final class SplitUpdate {
         return owners;
     }
 
-    /// Whether the group has an offset that is not [provisional][SplitGate#PROVISIONAL].
-    boolean hasCommits() {
-        var offsets = group.offsets();
-        return offsets.hasPending()
-                || offsets.committedTopics().stream()
-                        .flatMap(topic -> offsets.ofTopic(topic).values().stream())
-                        .anyMatch(offset -> !offset.metadata().equals(SplitGate.PROVISIONAL));
+    /// Whether the group has an offset in the topic that is not [provisional][SplitGate#PROVISIONAL]. Commits in
+    /// other topics show nothing: a group may commit its work, and never the topic with its configuration.
+    boolean hasCommits(ClusterView.Topic topic) {
+        return group.offsets().partitions(topic.name()).stream()
+                .anyMatch(partition ->
+                        !gate.isProvisional(topic, partition) || group.offsets().isPending(topic.name(), partition));
     }
 
     /// The children whose records the group must not get yet.

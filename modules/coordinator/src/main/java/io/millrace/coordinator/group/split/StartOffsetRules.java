@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the offsets that a growth has set back from a group that has never committed. It would read the children
-/// again after each restart.
+/// Removes the offsets that a growth has given to a group that has never committed in the topic. With these
+/// offsets, the group would read the children again after each restart.
 ///
 /// Such an offset is provisional: it is stored for as long as the group cannot read the child. Then it becomes an
 /// offer to the current assignment, which only a commit of the group makes durable again.
@@ -65,10 +65,11 @@ public final class StartOffsetRules {
 
     /// Turns provisional offsets into offers, or offers into offsets once the group has shown that it commits.
     static void settle(SplitUpdate update) {
-        if (update.hasCommits()) commitOffers(update);
-        else if (!(update.group() instanceof ClassicGroup classic)
-                || classic.state() instanceof ClassicGroupState.Stable)
-            for (var topic : update.withSplits(update.subscriptions())) offerReadable(update, topic);
+        commitOffers(update);
+        if (update.group() instanceof ClassicGroup classic && !(classic.state() instanceof ClassicGroupState.Stable))
+            return;
+        for (var topic : update.withSplits(update.subscriptions()))
+            if (!update.hasCommits(topic)) offerReadable(update, topic);
     }
 
     private static void offerReadable(SplitUpdate update, ClusterView.Topic topic) {
@@ -83,6 +84,7 @@ public final class StartOffsetRules {
     private static void commitOffers(SplitUpdate update) {
         for (var child : update.progress().offers().keySet()) {
             var topic = update.context().cluster().topic(child.topicId());
+            if (topic != null && !update.hasCommits(topic)) continue;
             if (topic != null) update.startAtZero(topic, child.index(), -1, "");
             update.add(new SplitRecord.OfferChanged(update.group().id(), child, null));
         }

@@ -33,7 +33,8 @@ final class UncommittedReadRules {
     /// after which a member that is merely stuck leaves its group.
     private static final long STALLED_TIMEOUT_MS = 300_000;
 
-    /// Members that have raised `max.poll.interval.ms` get that time, up to this limit.
+    /// Members that have raised `max.poll.interval.ms` get that time, up to this limit. It also ends the wait of
+    /// members that seem busy: they may have paused their partitions permanently.
     private static final long MAX_TIMEOUT_MS = 3_600_000;
 
     /// At the splits of further growths, in the same wait.
@@ -140,9 +141,9 @@ final class UncommittedReadRules {
                     reading.pastAgeMs() != ClientReport.NEVER && reading.pastAgeMs() <= reading.behindAgeMs();
             boolean isStalled =
                     !parent.isAtLastRecord() && (!hasFetchedAll || isAmidBacklog || committed(update, parent.id()) > 0);
-            if (Math.min(pausedAgeMs, reading.pastAgeMs()) > MAX_FETCH_IDLE_MS
-                    || idleMs < timeoutMs(isStalled, activity)
-                    || idleMs < raisedMaxPollMs(update, topic)) return;
+            boolean isBusy = Math.min(pausedAgeMs, reading.pastAgeMs()) > MAX_FETCH_IDLE_MS;
+            long timeoutMs = isBusy ? MAX_TIMEOUT_MS : timeoutMs(isStalled, activity);
+            if (idleMs < Math.max(timeoutMs, raisedMaxPollMs(update, topic))) return;
             var split = parent.split();
             update.assume(topic, split.parent(), split.offset());
             var children = released.computeIfAbsent(topic.name(), _ -> new TreeSet<>());

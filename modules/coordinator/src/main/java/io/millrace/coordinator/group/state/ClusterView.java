@@ -90,7 +90,7 @@ public interface ClusterView {
         return true;
     }
 
-    /// Whether every node can pause the fetches of a group that waits at a split.
+    /// Whether every running broker can pause the fetches of a group that waits at a split.
     default boolean pausesFetches() {
         return true;
     }

@@ -21,14 +21,25 @@ public record SplitGate(Group group, ClusterView cluster) {
 
     /// Whether the partition must not even be assigned. Otherwise its replicas pause the member's fetches.
     ///
-    /// Invariant: a withheld partition has a committed offset, so its start does not depend on when it is
-    /// assigned.
+    /// Invariant: once all brokers pause fetches, a withheld partition has a committed offset, so its start does
+    /// not depend on when it is assigned.
     public boolean withholds(ClusterView.Topic topic, int partition) {
+        if (!awaits(topic, partition)) return false;
+        if (!cluster.pausesFetches()) return true;
+        if (committed(topic, partition) < 0 || isProvisional(topic, partition)) return false;
         var wait = progress().currentWait();
         boolean wasRunning = wait != null && wait.withheld().contains(new PartitionId(topic.id(), partition));
-        return ((wasRunning && !isProvisional(topic, partition)) || !cluster.pausesFetches())
-                && committed(topic, partition) >= 0
-                && awaits(topic, partition);
+        return wasRunning || isRewound(topic, partition);
+    }
+
+    /// Whether the group has an offset inside the child, and several records to read before a split, as after a
+    /// reset of its offsets. Replicas would not pause it, because they check only fetches of the first record.
+    private boolean isRewound(ClusterView.Topic topic, int child) {
+        if (committed(topic, child) == 0 || !cluster.holdsLaterGroups(topic.id())) return false;
+        return topic.splits().before(child).stream().anyMatch(split -> {
+            var offset = group.offsets().committed(topic.name(), split.parent());
+            return offset != null && offset.firstUnread() + 1 < split.offset();
+        });
     }
 
     /// Whether the group waits at splits at all.
