@@ -32,9 +32,11 @@ public record EmptyRange(long first, long end, boolean isOffsetDeleted) {
         return Math.max(0, to - from) - Math.max(0, Math.min(to, end) - Math.max(from, first));
     }
 
-    /// Where the group goes on, for those who cannot ask where the log starts.
+    /// Where the group goes on, for callers that cannot ask where the log starts. The result never passes the
+    /// record at the committed offset: it is only a guess that the group has processed it, and a restore may bring
+    /// it back.
     public long resumeOffset(long committed) {
-        return isOffsetDeleted && follows(committed) ? end : committed;
+        return isOffsetDeleted && follows(committed) && first <= committed ? end : committed;
     }
 
     /// Whether the range begins at the committed offset, or right after its record. Otherwise the group has lost

@@ -131,8 +131,7 @@ final class DeletedRecords {
     }
 
     /// Names the consumer groups that have gone past restored records. They stay where they are: they may have
-    /// processed
-    /// the records without a commit, and would repeat all that they have read since.
+    /// processed the records without a commit, and would repeat all that they have read since.
     ///
     /// @return the part without a `retention.consumers` that would delete the records for these groups
     Task<TopicPart> checkGroups(TopicPart part, RunningGroups groups) {
