@@ -9,7 +9,6 @@ import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.StoreCommand.Replacement;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import java.io.IOException;

@@ -26,6 +26,8 @@ public final class KnownPositions {
     /// The topics that existed already when a consumer started on this connection; see [#onStart].
     private List<Uuid> earlierTopics = List.of();
 
+    private boolean hasDroppedCommit;
+
     /// A consumer joins a group as a new member. Unless it has had positions, it has read no deleted topic.
     public void onStart(ClusterImage image) {
         if (!positions.isEmpty()) return;
@@ -46,6 +48,13 @@ public final class KnownPositions {
     public void put(String group, Topic topic, int partition, long offset) {
         positions.putLast(new Key(group.hashCode(), topic.name(), partition), new Position(topic.id(), offset));
         if (positions.size() > MAX_POSITIONS) positions.pollFirstEntry();
+    }
+
+    /// Returns true only for the first commit of the connection that is dropped, which is logged.
+    public boolean markCommitDropped() {
+        boolean isFirst = !hasDroppedCommit;
+        hasDroppedCommit = true;
+        return isFirst;
     }
 
     /// In any topic of this name; null if it is unknown.

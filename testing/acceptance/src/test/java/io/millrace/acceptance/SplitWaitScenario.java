@@ -54,7 +54,7 @@ class SplitWaitScenario {
         grow();
         try (var member = member(topic, group, "consumer", "earliest")) {
             assertEquals(List.of("parent"), poll(member));
-            awaitHeldUp(member);
+            awaitHeldUp(member, topic);
             var why = run("why " + group).out();
             var command = "config set split.wait=false --group " + group;
             assertTrue(why.contains("partition 0 up to offset 1") && why.contains(command), why);
@@ -82,10 +82,7 @@ class SplitWaitScenario {
     void norDoRecordsThatAViewHides() {
         write(0, "parent", "hidden", "hidden");
         grow();
-        var view = topic + ".view";
-        run("topic create %s --config view.source=%s --config view.filter=kind<>'hidden'".formatted(view, topic))
-                .exits(0);
-        assertGetsTheChildAfterOneRecord(view);
+        assertGetsTheChildAfterOneRecord(createView());
     }
 
     @Test
@@ -97,6 +94,28 @@ class SplitWaitScenario {
             TestTopics.get(admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(1)))
                     .all());
             assertEquals(List.of("child"), poll(member));
+        }
+    }
+
+    @Test
+    void aReaderOfAViewThatGoesOnAfterDeletedOffsetsWaitsToo() {
+        write(0, "parent");
+        grow();
+        write(1, "later");
+        var view = createView();
+        run("topic alter %s --config retention.consumers=other".formatted(topic))
+                .exits(0);
+        try (var admin = broker.admin();
+                var member = member(view, group, "classic", "earliest")) {
+            TestTopics.get(admin.deleteRecords(Map.of(new TopicPartition(topic, 1), RecordsToDelete.beforeOffset(1)))
+                    .all());
+            joinPaused(member);
+            member.seek(new TopicPartition(view, 1), 0);
+            member.resume(member.assignment());
+            assertEquals(List.of("parent"), poll(member));
+            awaitHeldUp(member, view);
+            member.commitSync(Map.of(new TopicPartition(view, 0), new OffsetAndMetadata(1)));
+            assertEquals(List.of("later"), poll(member));
         }
     }
 
@@ -118,7 +137,7 @@ class SplitWaitScenario {
         grow();
         try (var member = member(topic, group, "classic", "earliest")) {
             assertEquals(List.of("parent"), poll(member));
-            awaitHeldUp(member);
+            awaitHeldUp(member, topic);
         }
         Await.until(
                 "the report", () -> run("why " + group).out().contains("stopped without the records of partition 1"));
@@ -165,8 +184,15 @@ class SplitWaitScenario {
         }
     }
 
-    private void joinPaused(KafkaConsumer<String, String> member) {
-        member.subscribe(List.of(topic), new ConsumerRebalanceListener() {
+    private String createView() {
+        var view = topic + ".view";
+        run("topic create %s --config view.source=%s --config view.filter=kind<>'hidden'".formatted(view, topic))
+                .exits(0);
+        return view;
+    }
+
+    private static void joinPaused(KafkaConsumer<String, String> member) {
+        member.subscribe(member.subscription(), new ConsumerRebalanceListener() {
             @Override
             public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
 
@@ -178,10 +204,10 @@ class SplitWaitScenario {
         awaitAssignment(member);
     }
 
-    private void awaitHeldUp(KafkaConsumer<String, String> member) {
+    private void awaitHeldUp(KafkaConsumer<String, String> member, String name) {
         Await.until("the group is held up", () -> {
             assertEquals(0, member.poll(Duration.ofMillis(50)).count());
-            return run("group describe " + group).out().contains("held up      in " + topic + ", partition 1");
+            return run("group describe " + group).out().contains("held up      in " + name + ", partition 1");
         });
     }
 

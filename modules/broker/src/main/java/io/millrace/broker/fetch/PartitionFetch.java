@@ -285,8 +285,15 @@ final class PartitionFetch {
     }
 
     private boolean isAtFirstRecord(Partition partition) {
+        if (partition.isOffline()) return false;
+        long offset = firstOffset(partition);
+        return offset == partition.logStartOffset() && offset < partition.highWatermark();
+    }
+
+    /// A consumer of a view may go on after deleted offsets.
+    private long firstOffset(Partition partition) {
         long offset = requested.fetchOffset();
-        return !partition.isOffline() && offset == partition.logStartOffset() && offset < partition.highWatermark();
+        return view == null ? offset : PartitionViews.of(partition).resumeOffset(offset);
     }
 
     private Promise<Boolean> onPauseChecked(boolean mustWait, ReadOptions options) {
@@ -297,7 +304,8 @@ final class PartitionFetch {
             return read(partition, options, 0);
         }
         // a read of no bytes has the errors that send the client to another node
-        var empty = partition.read(readContext, requested.fetchOffset(), 0, false);
+        long offset = firstOffset(partition);
+        var empty = partition.read(contextAt(offset), offset, 0, false);
         if (empty instanceof ReadResult.Load load) load.release();
         isPaused = true;
         if (!(empty instanceof ReadResult.Refused refused)) return postpone(partition, options);
@@ -305,14 +313,17 @@ final class PartitionFetch {
         return Promise.completed(true);
     }
 
+    /// The epoch in the request belongs to the record before the requested offset.
+    private ReadContext.Consumer contextAt(long offset) {
+        return offset == requested.fetchOffset() ? readContext : readContext.withoutLastEpoch();
+    }
+
     /// Looks for records of a view. Reads on as long as there are few.
     private Promise<Boolean> readView(
             ViewRead view, Partition partition, ReadOptions options, int maxBytes, int lookups) {
         PartitionViews.of(partition).onConsumerRead(view.records());
         long offset = view.records().nextOffset();
-        // the epoch belongs to the record before the requested offset
-        var context = offset == requested.fetchOffset() ? readContext : readContext.withoutLastEpoch();
-        return switch (partition.read(context, offset, FilteredRead.STEP_BYTES, true)) {
+        return switch (partition.read(contextAt(offset), offset, FilteredRead.STEP_BYTES, true)) {
             case ReadResult.Load load -> loadAndRead(partition, load, options, lookups);
             case ReadResult.Done done
             when !partition.reader().isCertain(done, offset) -> setCertainResult(partition, done, options);

@@ -3,8 +3,8 @@ package io.millrace.broker.group;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 
-/// Finds the next record that a consumer would get from a partition. It is the only place that decides whether a
-/// group has anything left to read.
+/// Finds the next record that a consumer would get from a partition. The gate of splits, alerts, `why`, costs
+/// and `retention.consumers` all learn from it whether a group has anything left to read.
 interface RecordSearch {
 
     /// Why a search has stopped.

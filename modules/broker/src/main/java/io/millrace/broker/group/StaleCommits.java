@@ -7,6 +7,8 @@ import io.millrace.metadata.image.UndoImage;
 import io.millrace.request.KnownPositions;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Recognises the commits with which a running member names a position in an earlier topic of the same name. If
 /// they were stored, the group would skip or repeat records.
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param generation negative for a tool
 record StaleCommits(
         ClusterImage image, KnownPositions positions, String group, int generation, boolean isTransactional) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StaleCommits.class);
 
     /// The result of an offset that is not stored; null if it is stored.
     ///
@@ -35,6 +39,13 @@ record StaleCommits(
         // a refused transaction is aborted, and its consumer goes back to the committed offsets
         if (!isStale || isTransactional) positions.put(group, topic, partition, offset);
         if (!isStale) return null;
+        if (positions.markCommitDropped())
+            LOG.warn(
+                    "group {} commits offset {} in partition {} of {}, which may be a position in the deleted topic of that name; the commit is not stored",
+                    group,
+                    offset,
+                    partition,
+                    topic.name());
         return isTransactional ? Errors.ILLEGAL_GENERATION : Errors.NONE;
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.broker.pause;
 
 import io.millrace.model.activity.ChildFetches;
+import io.millrace.model.activity.ClientIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -116,7 +117,7 @@ final class ChildReaders {
     /// Another address alone proves nothing: a proxy may give each connection its own.
     private boolean isOfOther(Reader reader, ChildFetches.Candidate candidate) {
         var named = reader.latest.group();
-        if (named != null) return !named.equals(candidate.group());
+        if (named != null) return !named.equals(ClientIdentity.shortened(candidate.group()));
         return !candidate.addresses().contains(reader.latest.address())
                 && readers.values().stream()
                         .anyMatch(other -> other.waiting.containsKey(candidate.group())

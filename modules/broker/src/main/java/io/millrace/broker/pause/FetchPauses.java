@@ -74,9 +74,13 @@ public final class FetchPauses {
     }
 
     /// The argument `group` of [#onFetch]. Nodes and the HTTP API name the group whenever they read for one.
+    /// The name is shortened like a client id, because any client can send it, and it is kept in memory.
     public static @Nullable String groupOf(RequestContext context, FetchRequestData request) {
         boolean wouldTell = ConnectionState.isNode(context.connection())
                 || context.clientId().equals(HTTP_CLIENT_ID);
-        return PrivateTag.READER_GROUP.findText(request).orElse(wouldTell ? "" : null);
+        return PrivateTag.READER_GROUP
+                .findText(request)
+                .map(ClientIdentity::shortened)
+                .orElse(wouldTell ? "" : null);
     }
 }

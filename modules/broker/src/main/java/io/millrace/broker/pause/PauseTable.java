@@ -9,11 +9,15 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The [ClientPauses] of one event loop.
 final class PauseTable {
 
-    /// Counted for each child. Further readers are paused until there is room.
+    private static final Logger LOG = LoggerFactory.getLogger(PauseTable.class);
+
+    /// Counted for each child. Further readers are paused until earlier readers have passed or left.
     private static final int MAX_READERS = 20_000;
 
     private static final long EXPIRY_INTERVAL_NS = Duration.ofSeconds(2).toNanos();
@@ -38,6 +42,11 @@ final class PauseTable {
         if (known == null || !known.knows(child.index(), fetcher)) {
             if (readers >= MAX_READERS) return Promise.completed(true);
             if (readers++ == 0) loop.schedule(EXPIRY_INTERVAL_NS, this::expire);
+            if (readers == MAX_READERS)
+                LOG.warn(
+                        "{} readers are beginning new partitions of grown topics, the last with client.id {}; further readers have to wait",
+                        readers,
+                        clientId);
         }
         return clients.computeIfAbsent(key, this::newClient).isPaused(child.index(), offset, fetcher);
     }

@@ -119,9 +119,9 @@ public final class FilteredRead {
         return nextOffset;
     }
 
-    /// Goes on at the start of the log, if the next offsets are deleted.
-    void skipDeleted(long logStart) {
-        if (nextOffset >= 0) nextOffset = Math.max(nextOffset, logStart);
+    /// Goes on after deleted offsets.
+    void skipTo(long offset) {
+        nextOffset = offset;
     }
 
     /// The size of the records that match.

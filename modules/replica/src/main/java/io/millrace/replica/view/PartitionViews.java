@@ -49,11 +49,17 @@ public final class PartitionViews implements PartitionExtension {
         return partition.extension(PartitionViews.class);
     }
 
+    /// Where a consumer of a view goes on if it asks for `offset`. `retention.consumers` deletes hidden records that
+    /// the consumer may not have fetched, so a deleted offset is no error there.
+    public long resumeOffset(long offset) {
+        return offset < 0 || host.config().consumers().isEmpty()
+                ? offset
+                : Math.max(offset, partition.logStartOffset());
+    }
+
     /// A consumer reads through a filter. From now on, the leader selects records for it when it checks batches.
-    ///
-    /// `retention.consumers` deletes hidden records that the consumer may not have fetched, so that is no error.
     public void onConsumerRead(FilteredRead read) {
-        if (!host.config().consumers().isEmpty()) read.skipDeleted(partition.logStartOffset());
+        read.skipTo(resumeOffset(read.nextOffset()));
         onRead(read);
     }
 
