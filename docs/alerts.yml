@@ -27,7 +27,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no leader and cannot be written to"
-          action: "Start the nodes that are down; `millrace topic describe` shows the replicas."
+          action: "Start the nodes that are down; `millrace topic describe` shows the replicas. A topic also has no leaders while it is restored."
 
       - alert: MillraceNodeIsFenced
         expr: max(millrace_nodes_fenced{job="millrace"}) > 0

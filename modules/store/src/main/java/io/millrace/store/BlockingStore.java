@@ -1,6 +1,5 @@
 package io.millrace.store;
 
-import io.millrace.model.Failure;
 import io.millrace.model.Result;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -18,7 +18,13 @@ final class HabitReaders implements AutoCloseable {
         LIBRDKAFKA
     }
 
-    record Application(Client client, ReaderHabit habit) {}
+    record Application(Client client, ReaderHabit habit) {
+
+        /// An application has one group for each topic.
+        String groupFor(String topic) {
+            return topic + "." + client + "." + habit;
+        }
+    }
 
     /// One run of an application.
     record Reader(String id, Application application, String topic, ChildProcess program) {
@@ -58,19 +64,17 @@ final class HabitReaders implements AutoCloseable {
     private final ChildProcess python = ClientPrograms.librdkafka("habit_reader.py", List.of());
     private int started;
 
-    /// An application has one group for each topic.
     Reader start(Application application, BrokerProcess broker, String topic) {
         var client = application.client();
         var habit = application.habit();
         var reader = new Reader("reader-" + started++, application, topic, client == Client.LIBRDKAFKA ? python : java);
-        var group = topic + "." + client + "." + habit;
         var line = String.join(
                 " ",
                 "id=" + reader.id(),
                 "client=" + client,
                 "bootstrap=" + broker.bootstrap(),
                 "topic=" + topic,
-                "group=" + group,
+                "group=" + application.groupFor(topic),
                 "client_id=" + (habit.sharesClientId() ? client : reader.id()),
                 "reset=" + habit.reset(),
                 "commit=" + habit.commit(),

@@ -113,6 +113,15 @@ class KeepOrderScenario {
     }
 
     @Test
+    void thePlanDoesNotExplainAChoiceThatTheTopicHasMade() {
+        assertSays(0, "topic alter @ --config split.wait.groups=existing");
+
+        var plan = run(GROW + " --dry-run", "").exits(0);
+
+        assertFalse((plan.out() + plan.err()).contains("split.wait.groups"), plan::out);
+    }
+
+    @Test
     void plansNameDelayedRecordsAndHttpCancelsThemAfterAnyGrowth() {
         assertSays(0, "topic alter @ --config delivery.delay=on");
         send(
@@ -215,6 +224,25 @@ class KeepOrderScenario {
         }
 
         assertEquals(2, lateBatches());
+    }
+
+    @Test
+    void anIdlePythonProducerSendsNoLateBatch() throws IOException {
+        try (var producer = ClientPrograms.librdkafka("idle_producer.py", List.of(broker.bootstrap(), topic))) {
+            producer.writeLine("before");
+            producer.awaitLine("written before");
+            assertSays(0, GROW);
+            Await.until(
+                    "splits that are sealed, or wait for the producer",
+                    () -> hasSplits("sealed")
+                            || broker.log().stream().anyMatch(line -> line.contains("open until client " + topic)));
+            producer.writeLine("after");
+            producer.awaitLine("written after");
+            awaitSplits("sealed");
+        }
+
+        assertEquals(0, lateBatches());
+        assertEquals(2 * KEYS, TestTopics.readAll(broker, topic).size());
     }
 
     private double lateBatches() throws IOException {
@@ -323,10 +351,11 @@ class KeepOrderScenario {
     }
 
     private void awaitSplits(String state) {
-        Await.until(
-                "splits that are " + state,
-                () -> describe().path("splits").findValuesAsText("state").stream()
-                        .allMatch(state::equals));
+        Await.until("splits that are " + state, () -> hasSplits(state));
+    }
+
+    private boolean hasSplits(String state) {
+        return describe().path("splits").findValuesAsText("state").stream().allMatch(state::equals);
     }
 
     @Test

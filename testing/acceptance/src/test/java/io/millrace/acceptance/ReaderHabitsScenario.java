@@ -18,6 +18,7 @@ import io.millrace.checker.readers.ReaderHabit.Commit;
 import io.millrace.checker.readers.ReaderHabit.Reset;
 import io.millrace.checker.readers.ReaderHabit.Start;
 import io.millrace.checker.readers.ReaderHabit.Stop;
+import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +62,7 @@ class ReaderHabitsScenario {
 
     private static final Application LISTENER = service(SPRING, LATEST, Commit.EACH_RECORD, Start.LATE_FETCH);
     private static final Application DEFAULTS = service(LIBRDKAFKA, LATEST, Commit.AUTOMATIC, Start.AT_ONCE);
+    private static final Application CACHE = service(JAVA_CONSUMER, EARLIEST, Commit.NEVER, Start.AT_ONCE);
     private static final Application JOB = job(JAVA_CLASSIC, Commit.AUTOMATIC);
     private static final List<Application> SAMPLE = List.of(
             JOB,
@@ -68,7 +70,7 @@ class ReaderHabitsScenario {
             service(JAVA_CLASSIC, EARLIEST, Commit.NEVER, Start.SEEK_TO_END),
             service(JAVA_CONSUMER, LATEST, Commit.AUTOMATIC, Start.LATE_FETCH),
             service(JAVA_CONSUMER, EARLIEST, Commit.ONE_TOO_LOW, Start.AT_ONCE),
-            service(JAVA_CONSUMER, EARLIEST, Commit.NEVER, Start.AT_ONCE),
+            CACHE,
             LISTENER,
             service(SPRING, EARLIEST, Commit.EACH_RECORD, Start.SEEK_TO_BEGINNING),
             DEFAULTS,
@@ -79,8 +81,12 @@ class ReaderHabitsScenario {
     private static final String MACHINE_ALERTS =
             "Millrace(Disk(FillsUp|NearlyFull|Full)|SlowDisk|SlowProduce|ProduceLatency|LoopBusy|Garbage|HeapFull)";
 
+    /// A topic has no leaders while it is restored, and a scrape may fall into that time.
+    private static final String RESTORE_ALERT = "MillracePartitionsOffline";
+
     /// The conditions of these hold for a moment in a healthy cluster, such as until a group's next commit.
-    private static final String BRIEF_ALERTS = "Millrace(Down|GroupStands|LinkLagUnknown|LinkTroubled)";
+    private static final String BRIEF_ALERTS =
+            "Millrace(Down|GroupStands|LinkLagUnknown|LinkTroubled)|" + RESTORE_ALERT;
 
     /// It remembers the retries at the start of a cluster for longer than the test takes.
     private static final String START_ALERT = "MillraceRefusesRequests";
@@ -102,10 +108,12 @@ class ReaderHabitsScenario {
         var backdating = startHarmlessLag();
 
         var first = runApplications(1);
+        checkDiagnoses(prometheus);
         first.forEach(Reader::stop);
         await("stop", first, Reader::hasStopped);
         compareWithPlain("first", first);
 
+        findings.addAll(prometheus.query("max_over_time(ALERTS{alertname='%s'}[1h])".formatted(RESTORE_ALERT)));
         run(node, "topic delete restored --yes");
         run(node, "topic restore restored");
         run(node, "link promote east --yes");
@@ -163,6 +171,25 @@ class ReaderHabitsScenario {
                 findings.add("%s run of %s: %s instead of %s %s"
                         .formatted(run, reader, values, expected, reader.failures()));
         }
+    }
+
+    /// A wait that has timed out is reported, and markers and hidden records are no backlog.
+    private void checkDiagnoses(PrometheusServer prometheus) {
+        var timedOut = why(CACHE.groupFor("grown"));
+        assertTrue(timedOut.contains("after a timeout"), timedOut);
+        Await.until(
+                "the timeout is counted",
+                () -> !prometheus
+                        .query("millrace_split_waits_ended_total{reason='timeout'} > 0")
+                        .isEmpty());
+        for (var topic : List.of("view", "transactions"))
+            Await.until(
+                    "no backlog in " + topic,
+                    () -> why(LISTENER.groupFor(topic)).contains("is not behind"));
+    }
+
+    private String why(String group) {
+        return CliRun.at(node.bootstrap(), new byte[0], "why", group).out();
     }
 
     /// Lets retention delete the markers after a group's last record, and the records after a group that was used

@@ -34,11 +34,13 @@ public record WithheldPartitions(String topic, List<Integer> partitions, Set<Spl
                             .addAll(numbers));
         if (description.isShared() || isStreams || assigned.isEmpty()) return List.of();
         var found = new ArrayList<WithheldPartitions>();
+        List<SplitWaitReport> waits = null;
         for (var topic : TopicMetadata.withSplits(kafka, List.copyOf(assigned.keySet()))) {
             var layout = TopicKeys.of(topic);
             if (layout.splits().isEmpty()) continue;
             var read = new TreeSet<>(assigned.getOrDefault(topic.name(), Set.of()));
-            for (var wait : SplitWaits.of(kafka, group))
+            if (waits == null) waits = SplitWaits.of(kafka, group);
+            for (var wait : waits)
                 if (wait.state() == SplitWaitReport.State.WAITING
                         && wait.topic().equals(topic.name())) wait.partitions().forEach(read::remove);
             if (read.size() == layout.partitions()) continue;

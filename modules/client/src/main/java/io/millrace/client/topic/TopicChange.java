@@ -39,11 +39,24 @@ public final class TopicChange {
         if (to <= from) return plan(wanted, new AddPartitions(wanted.name(), from, to));
         var growth = AddPartitions.of(kafka, wanted, from, to, keepsOrder);
         var plan = plan(wanted, growth);
-        if (growth.keepsOrder() || !DelayedRecordQueries.of(kafka).hasDelays(wanted.name())) return plan;
         var warnings = new ArrayList<>(plan.warnings());
-        warnings.add(
-                "delayed records stay in their partitions, so a client that cancels them needs the header deliver-cancel-scope=topic");
+        if (growth.keepsOrder() && holdsLaterGroups(kafka, wanted))
+            warnings.add(
+                    "groups that begin %s later also wait for the earlier records of each key, for 45 s if they never commit; if the topic has split.wait.groups=existing, only today's groups wait, and later groups get no order"
+                            .formatted(wanted.name()));
+        if (!growth.keepsOrder() && DelayedRecordQueries.of(kafka).hasDelays(wanted.name()))
+            warnings.add(
+                    "delayed records stay in their partitions, so a client that cancels them needs the header deliver-cancel-scope=topic");
         return new Plan(plan.steps(), warnings);
+    }
+
+    /// False if this change makes the choice, so that it needs no explanation.
+    private static boolean holdsLaterGroups(RequestSender kafka, TopicSpec wanted)
+            throws IOException, InterruptedException {
+        var name = TopicSettings.SPLIT_WAIT_GROUPS.name();
+        if (wanted.config().containsKey(name)) return false;
+        var settings = Setting.values(Setting.ofTopic(kafka, wanted.name()).orElse(List.of()));
+        return !"existing".equals(settings.get(name));
     }
 
     /// Replicas are the last step: a topic gets no partitions while its replicas move.
@@ -56,12 +69,6 @@ public final class TopicChange {
             warnings.add(
                     "if the records of %s have keys, %d%% of the keys move to another partition; their new records can be read before their older records, unless the topic grows with --keep-order or has partitions.keep.order=true"
                             .formatted(wanted.name(), movedKeysPercent(growth.from(), growth.to())));
-        if (growth.to() > growth.from()
-                && growth.keepsOrder()
-                && !wanted.config().containsKey(TopicSettings.SPLIT_WAIT_GROUPS.name()))
-            warnings.add(
-                    "groups that begin %s later also wait for the earlier records of each key, for 45 s if they never commit; if the topic has split.wait.groups=existing, only today's groups wait, and later groups get no order"
-                            .formatted(wanted.name()));
         if (wanted.replicas() != null)
             steps.add(ChangeSettings.ofTopic(
                     wanted.name(),
