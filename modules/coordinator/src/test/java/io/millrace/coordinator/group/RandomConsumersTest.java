@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /// coordinators fail over.
 ///
 /// What must hold after every step:
-/// - no partition is owned by two members (G1);
+/// - no partition is owned by two members, also not in a deleted topic and its successor (G1);
 /// - the next coordinator describes the group in the same way.
 ///
 /// And when all clients follow the protocol, every partition has an owner within a few rounds (G4).
@@ -61,6 +62,9 @@ class RandomConsumersTest {
 
         /// Heartbeats that are delayed on their way to this coordinator, while their senders retry.
         private final List<GroupCommand.ConsumerGroupHeartbeat> late = new ArrayList<>();
+
+        /// Of all topics so far, by id. Clients know their partitions by name.
+        private final Map<Uuid, String> names = new HashMap<>(Map.of(cluster.id("orders"), "orders"));
 
         private int lateWords;
         private int ids;
@@ -166,6 +170,7 @@ class RandomConsumersTest {
             var before = cluster.topic(topic);
             if (before != null && before.spec().partitionCount() > partitions) cluster = cluster.with(topic, 0);
             cluster = cluster.with(topic, partitions);
+            if (partitions > 0) names.put(cluster.id(topic), topic);
             shard.submit(new GroupCommand.MetadataChanged(cluster, Set.of(topic)));
         }
 
@@ -176,7 +181,7 @@ class RandomConsumersTest {
                 client.owned
                         .byTopic()
                         .forEach((id, numbers) ->
-                                numbers.forEach(number -> own(owners, id + "-" + number, client.memberId)));
+                                numbers.forEach(number -> own(owners, names.get(id) + "-" + number, client.memberId)));
             }
             for (var client : classics) {
                 if (!isMember(client)) continue;
@@ -185,7 +190,7 @@ class RandomConsumersTest {
                     if (topic != null && client.ownsPartitionsOf(topic.id()))
                         own(
                                 owners,
-                                topic.id() + "-" + partition.partition(),
+                                topic.name() + "-" + partition.partition(),
                                 client.memberRef().toString());
                 }
             }

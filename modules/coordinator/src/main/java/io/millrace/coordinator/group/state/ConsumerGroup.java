@@ -66,6 +66,11 @@ public final class ConsumerGroup extends ServerAssignedGroup<ConsumerGroupMember
         return owners.getOrDefault(topic, Map.of()).get(partition);
     }
 
+    /// The topics of which members hold partitions, in no particular order.
+    Collection<Uuid> ownedTopics() {
+        return Collections.unmodifiableSet(owners.keySet());
+    }
+
     /// The topics of each regular expression that has been resolved.
     Map<String, ResolvedRegex> resolvedRegexes() {
         return Collections.unmodifiableMap(resolvedRegexes);

@@ -30,6 +30,9 @@ public final class ConsumerGroupUpdate extends ServerAssignedGroupUpdate<Consume
     private final ConsumerGroup group;
     private final Map<String, @Nullable ResolvedRegex> resolvedRegexes = new LinkedHashMap<>();
 
+    /// The deleted topics of which members still hold partitions; null until they are needed.
+    private @Nullable List<Uuid> deletedTopics;
+
     public ConsumerGroupUpdate(ConsumerGroup group, Context context) {
         super(group, context);
         this.group = group;
@@ -67,13 +70,24 @@ public final class ConsumerGroupUpdate extends ServerAssignedGroupUpdate<Consume
         return count;
     }
 
-    /// Whether no member other than `memberId` holds the partition.
+    /// Whether no member other than `memberId` holds the partition, or the same partition of a deleted topic.
+    /// Clients know their partitions by name, so that member would read on in a topic that is created again. The
+    /// name of a deleted topic is not known any more.
     public boolean isFree(Uuid topic, int partition, String memberId) {
+        if (deletedTopics == null)
+            deletedTopics = group.ownedTopics().stream()
+                    .filter(id -> cluster().topic(id) == null)
+                    .toList();
+        return !isHeldByOther(topic, partition, memberId)
+                && deletedTopics.stream().noneMatch(deleted -> isHeldByOther(deleted, partition, memberId));
+    }
+
+    private boolean isHeldByOther(Uuid topic, int partition, String memberId) {
         for (var member : changedMembers()) {
-            if (!member.id().equals(memberId) && member.currentAssignment().holds(topic, partition)) return false;
+            if (!member.id().equals(memberId) && member.currentAssignment().holds(topic, partition)) return true;
         }
         var owner = group.owner(topic, partition);
-        return owner == null || owner.equals(memberId) || changedIds().contains(owner);
+        return owner != null && !owner.equals(memberId) && !changedIds().contains(owner);
     }
 
     /// The partitions of a member's target that it does not get before the group has passed a split.
