@@ -278,7 +278,7 @@ class SplitGateTest {
     @EnumSource
     void aGroupThatIsResetIntoAChildAndItsParentWaits(Protocol protocol) {
         growEarlier();
-        for (int partition : ALL) commit(partition, partition == 0 ? SPLIT - 2 : SPLIT + 1);
+        for (int partition : ALL) reset(partition, partition == 0 ? SPLIT - 2 : SPLIT + 1);
         start(protocol);
         assertSettlesWith(Set.of(0, 1, 3));
         commit(0, SPLIT);
@@ -287,9 +287,9 @@ class SplitGateTest {
 
     @ParameterizedTest
     @EnumSource
-    void aGroupThatCommitsOneTooLowDoesNotWaitAgainForAChildThatItHasBegun(Protocol protocol) {
+    void aGroupDoesNotWaitAgainForAChildThatItHasBegunAfterATimeout(Protocol protocol) {
         growEarlier();
-        for (int partition : ALL) commit(partition, PARENTS.contains(partition) ? SPLIT - 1 : SPLIT + 1);
+        for (int partition : ALL) commit(partition, PARENTS.contains(partition) ? SPLIT - 2 : SPLIT + 1);
         start(protocol);
         assertSettlesWith(ALL);
     }
@@ -353,6 +353,16 @@ class SplitGateTest {
         assertEquals(ALL, readable());
         assertEquals(joins, classics.stream().map(ClassicConsumer::joins).toList());
         assertEquals(List.of(committed, committed, -1L, -1L), fetch(ALL));
+    }
+
+    @Test
+    void aChildIsNoLongerReportedAsHeldUpOnceItsFetchesPass() {
+        beginWith(Protocol.CONSUMER, OffsetLookups.NONE);
+        assertSettlesWith(PARENTS);
+        for (int parent : PARENTS) commit(parent, SPLIT);
+
+        assertEquals(ALL, readable());
+        assertFalse(shard.stateMachine.waitsAtSplit(GROUP));
     }
 
     @Test
@@ -546,6 +556,15 @@ class SplitGateTest {
 
     /// Such a commit need not name a member.
     private void commitInTransaction(int partition, long offset) {
+        commitWithoutMember(partition, offset, new ProducerIdAndEpoch(1, (short) 0));
+    }
+
+    private void reset(int partition, long offset) {
+        commitWithoutMember(partition, offset, null);
+    }
+
+    /// @param producer null for an administrator
+    private void commitWithoutMember(int partition, long offset, @Nullable ProducerIdAndEpoch producer) {
         var offsets = List.of(new GroupCommand.OffsetToCommit(TOPIC, cluster.id(TOPIC), partition, offset, -1, ""));
         shard.call(
                 GroupResponse.Committed.class,
@@ -557,7 +576,8 @@ class SplitGateTest {
                         offsets,
                         Errors.GROUP_ID_NOT_FOUND,
                         -1,
-                        new ProducerIdAndEpoch(1, (short) 0)));
+                        producer,
+                        producer == null));
     }
 
     private List<Long> fetch(Set<Integer> partitions) {

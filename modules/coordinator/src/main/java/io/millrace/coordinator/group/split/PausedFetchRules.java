@@ -75,9 +75,11 @@ public final class PausedFetchRules {
                     && gate.committed(topic, child) <= offset
                     && gate.awaits(topic, child)) paused.add(child);
         });
-        if (paused.isEmpty()) return paused;
+        // a job may get its last records and leave before the next check, and has then missed nothing
+        heldUp.removeIf(child -> !gate.awaits(topic, child));
         heldUp.addAll(paused);
         update.setHeldUp(topic.name(), heldUp);
+        if (paused.isEmpty()) return paused;
         var parents = update.members(topic).stream()
                 .filter(member -> !Collections.disjoint(member.partitions(), paused))
                 .flatMap(member -> member.partitions().stream())

@@ -60,7 +60,7 @@ public final class GroupOffsets {
     }
 
     public void forgetSplitProgress() {
-        splitProgress = SplitProgress.NONE;
+        splitProgress = splitProgress.withoutMembers();
     }
 
     /// In how many partitions an offset is committed.

@@ -26,20 +26,13 @@ public record SplitGate(Group group, ClusterView cluster) {
     public boolean withholds(ClusterView.Topic topic, int partition) {
         if (!awaits(topic, partition)) return false;
         if (!cluster.pausesFetches()) return true;
-        if (committed(topic, partition) < 0 || isProvisional(topic, partition)) return false;
+        long committed = committed(topic, partition);
+        if (committed < 0 || isProvisional(topic, partition)) return false;
+        var id = new PartitionId(topic.id(), partition);
         var wait = progress().currentWait();
-        boolean wasRunning = wait != null && wait.withheld().contains(new PartitionId(topic.id(), partition));
-        return wasRunning || isRewound(topic, partition);
-    }
-
-    /// Whether the group has an offset inside the child, and several records to read before a split, as after a
-    /// reset of its offsets. Replicas would not pause it, because they check only fetches of the first record.
-    private boolean isRewound(ClusterView.Topic topic, int child) {
-        if (committed(topic, child) == 0 || !cluster.holdsLaterGroups(topic.id())) return false;
-        return topic.splits().before(child).stream().anyMatch(split -> {
-            var offset = group.offsets().committed(topic.name(), split.parent());
-            return offset != null && offset.firstUnread() + 1 < split.offset();
-        });
+        boolean wasRunning = wait != null && wait.withheld().contains(id);
+        // replicas pause only a fetch of the first record
+        return wasRunning || (committed > 0 && committed == progress().resetOffset(id));
     }
 
     /// Whether the group waits at splits at all.
