@@ -77,8 +77,9 @@ record ConsumerPositions(
             long offset = offsetIn(piece);
             if (offset > piece.start()) lastCommit = piece.shift() + offset;
             if (isBehind) continue;
-            if (offset > piece.start() && !isOf(pieces.getFirst().part(), piece) && !wasLedToStart(piece))
-                doubts.add(Kind.UNKNOWN_START, partition.index(), piece.shift() + piece.start());
+            if (offset > piece.start() && !isOf(pieces.getFirst().part(), piece))
+                doubtAboutStart(piece)
+                        .ifPresent(doubt -> doubts.add(doubt, partition.index(), piece.shift() + piece.start()));
             var entry = commits.get(piece.log().stored().partition());
             if (entry != null) metadata = entry.metadata();
             position = piece.shift() + offset;
@@ -103,17 +104,19 @@ record ConsumerPositions(
                 .orElse(pieces.getFirst());
     }
 
-    /// Whether the group is known to have begun a later topic at its first record: as a running group after a
+    /// Empty if the group is known to have begun a later topic at its first record: as a running group after a
     /// later leader epoch, or with the offset that its coordinator offers for some time.
-    private boolean wasLedToStart(Piece piece) {
+    private Optional<Kind> doubtAboutStart(Piece piece) {
         var part = piece.part();
-        return UndoImage.lastDeletion(part.image(), part.topic().name())
+        var ledToStart = UndoImage.lastDeletion(part.image(), part.topic().name())
                 .filter(deletion -> (deletion.isRecent(part.image())
                                 && deletion.saved().committers().contains(group))
                         || (deletion.saved().readers().contains(group)
-                                && piece.log().highestEpoch() > deletion.leaderEpoch()))
-                .filter(deletion -> !mayHaveKeptPosition(deletion.saved(), piece))
-                .isPresent();
+                                && piece.log().highestEpoch() > deletion.leaderEpoch()));
+        if (ledToStart.isEmpty()) return Optional.of(Kind.UNKNOWN_START);
+        return mayHaveKeptPosition(ledToStart.get().saved(), piece)
+                ? Optional.of(Kind.KEPT_POSITION)
+                : Optional.empty();
     }
 
     /// A client that checks no epochs may have taken its old position to a leader that had not seen it before.

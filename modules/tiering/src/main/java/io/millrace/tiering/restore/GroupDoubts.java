@@ -21,8 +21,9 @@ final class GroupDoubts {
                 + " To continue after the restored records"),
         ONLY_LATER_OFFSET("has committed only in the later topic in some partitions, so it continues after the"
                 + " restored records there. If it needs these records"),
-        UNKNOWN_START(
-                "may have skipped the first records of the later topic." + " To read all records of the later topic"),
+        UNKNOWN_START("may have skipped the first records of the later topic. To read all records of the later topic"),
+        KEPT_POSITION("may have skipped the first records of the later topic, but only if its client checks no leader"
+                + " epochs, like KafkaJS and librdkafka before 2.1. To read all records of the later topic"),
         BEHIND("had not committed all records of the deleted topic. It reads them now, and then those of the later"
                 + " topic again. If it had processed them"),
         UNCOMMITTED("was running, and may repeat the records that it had not committed yet."

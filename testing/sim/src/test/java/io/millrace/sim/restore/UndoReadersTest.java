@@ -75,7 +75,7 @@ class UndoReadersTest {
         site.write("t", 0, "g", "h", "i");
         shop.sites.await(member.leave());
         site.commit("g", "t", 0, 5);
-        assertHas("group g may have skipped the first records", shop.restore(null));
+        assertHas("group g may have skipped the first records of the later topic, but only if", shop.restore(null));
     }
 
     @Test
