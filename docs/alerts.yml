@@ -104,12 +104,12 @@ groups:
           summary: "{{ $labels.instance }} has no contact with a majority of the voters and acknowledges nothing"
           action: "`millrace cluster quorum` on another node shows the voters. Check the network between them."
 
-      # The errors that are left out are part of joining a group, or tell a link that its source has no ACLs,
-      # or that a group keeps its own offset.
+      # The errors that are left out are part of joining a group or of finding its type, or tell a link that its
+      # source has no ACLs, or that a group keeps its own offset.
       - alert: MillraceRefusesRequests
         expr: |
-          sum by (instance, api) (
-            rate(millrace_request_errors_total{error!~"MEMBER_ID_REQUIRED|SECURITY_DISABLED|DUPLICATE_RESOURCE"}[5m]))
+          sum by (instance, api) (rate(millrace_request_errors_total{
+              error!~"MEMBER_ID_REQUIRED|GROUP_ID_NOT_FOUND|SECURITY_DISABLED|DUPLICATE_RESOURCE"}[5m]))
             / sum by (instance, api) (rate(millrace_requests_total[5m])) > 0.05
         for: 10m
         labels: {severity: warning}
