@@ -256,6 +256,10 @@ class SplitGateTest {
 
     @Test
     void aGroupThatNeverCommitsDoesNotReadTheChildrenAgainAfterARebalance() {
+        assertOnlyTheFirstAssignmentBeginsTheChildrenAtZero();
+    }
+
+    private void assertOnlyTheFirstAssignmentBeginsTheChildrenAtZero() {
         visibleEnd = 0;
         start(Protocol.EAGER);
         growEarlier();
@@ -271,7 +275,7 @@ class SplitGateTest {
         shard.submit(new GroupCommand.MetadataChanged(cluster, Set.of("other")));
         var offset = new CommittedOffset(1, -1, "", shard.nowMs(), -1, cluster.id("other"));
         shard.stateMachine.apply(new GroupRecord.OffsetCommitted(GROUP, "other", 0, offset));
-        aGroupThatNeverCommitsDoesNotReadTheChildrenAgainAfterARebalance();
+        assertOnlyTheFirstAssignmentBeginsTheChildrenAtZero();
     }
 
     @ParameterizedTest

@@ -138,7 +138,8 @@ final class ConsumerProcess {
         int before = fetcher.partitions();
         return fetcher.refresh().map(_ -> {
             if (spec.isClassic() && fetcher.partitions() != before) session.rejoin();
-            return metadataAtMs = nowMs() + METADATA_MS;
+            metadataAtMs = nowMs() + METADATA_MS;
+            return true;
         });
     }
 
