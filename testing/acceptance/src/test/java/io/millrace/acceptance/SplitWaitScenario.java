@@ -120,6 +120,21 @@ class SplitWaitScenario {
     }
 
     @Test
+    void aGroupThatIsResetIntoTheChildWaitsToo() {
+        write(0, "skipped", "parent");
+        grow();
+        write(1, "later");
+        run("group reset-offsets %s --topic %s --to 1 --execute".formatted(group, topic))
+                .exits(0);
+        try (var member = member(topic, group, "classic", "earliest")) {
+            assertEquals(List.of("parent"), poll(member));
+            awaitHeldUp(member, topic);
+            member.commitSync();
+            assertEquals(List.of("later"), poll(member));
+        }
+    }
+
+    @Test
     void aNewGroupThatBeginsAtTheEndAndNeverCommitsGetsExactlyTheNewRecords() {
         write(0, "parent");
         grow();

@@ -137,7 +137,7 @@ final class OrderLimits {
             add("not kept for group %s, which has split.wait=false".formatted(shown), 1L);
         else if (!hasOffsets && !group.isShared())
             add(
-                    "group %s has never committed; unless it does, its moved keys are delayed by 45 s, which split.wait=false avoids"
+                    "group %s has never committed in this topic; unless it does, it loses its position in a rebalance, and its moved keys are delayed by 45 s, which split.wait=false avoids"
                             .formatted(shown),
                     1L);
         else if (group.type().equals("classic")

@@ -282,11 +282,27 @@ class SplitGateTest {
     @EnumSource
     void aGroupThatIsResetIntoAChildAndItsParentWaits(Protocol protocol) {
         growEarlier();
-        for (int partition : ALL) reset(partition, partition == 0 ? SPLIT - 2 : SPLIT + 1);
+        reset(SPLIT - 2, SPLIT + 1, SPLIT + 1, SPLIT + 1);
+        failOver();
         start(protocol);
         assertSettlesWith(Set.of(0, 1, 3));
         commit(0, SPLIT);
         assertSettlesWith(ALL);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReleasedChildIsReportedAsHeldUpUntilItIsAssigned(Protocol protocol) {
+        growEarlier();
+        reset(SPLIT - 2, SPLIT - 2, 1, 1);
+        start(protocol);
+        assertSettlesWith(PARENTS);
+        for (int parent : PARENTS) commit(parent, SPLIT);
+        shard.advance(2_000);
+        assertTrue(shard.stateMachine.waitsAtSplit(GROUP));
+
+        assertSettlesWith(ALL);
+        assertFalse(shard.stateMachine.waitsAtSplit(GROUP));
     }
 
     @ParameterizedTest
@@ -560,16 +576,24 @@ class SplitGateTest {
 
     /// Such a commit need not name a member.
     private void commitInTransaction(int partition, long offset) {
-        commitWithoutMember(partition, offset, new ProducerIdAndEpoch(1, (short) 0));
+        commitWithoutMember(List.of(toCommit(partition, offset)), new ProducerIdAndEpoch(1, (short) 0));
     }
 
-    private void reset(int partition, long offset) {
-        commitWithoutMember(partition, offset, null);
+    /// @param offsets by partition
+    private void reset(long... offsets) {
+        commitWithoutMember(
+                IntStream.range(0, offsets.length)
+                        .mapToObj(partition -> toCommit(partition, offsets[partition]))
+                        .toList(),
+                null);
+    }
+
+    private GroupCommand.OffsetToCommit toCommit(int partition, long offset) {
+        return new GroupCommand.OffsetToCommit(TOPIC, cluster.id(TOPIC), partition, offset, -1, "");
     }
 
     /// @param producer null for an administrator
-    private void commitWithoutMember(int partition, long offset, @Nullable ProducerIdAndEpoch producer) {
-        var offsets = List.of(new GroupCommand.OffsetToCommit(TOPIC, cluster.id(TOPIC), partition, offset, -1, ""));
+    private void commitWithoutMember(List<GroupCommand.OffsetToCommit> offsets, @Nullable ProducerIdAndEpoch producer) {
         shard.call(
                 GroupResponse.Committed.class,
                 token -> new GroupCommand.CommitOffsets(

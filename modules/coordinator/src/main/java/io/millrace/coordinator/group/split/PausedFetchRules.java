@@ -76,7 +76,7 @@ public final class PausedFetchRules {
                     && gate.awaits(topic, child)) paused.add(child);
         });
         // a job may get its last records and leave before the next check, and has then missed nothing
-        heldUp.removeIf(child -> !gate.awaits(topic, child));
+        heldUp.removeIf(child -> owned.contains(child) && !gate.awaits(topic, child));
         heldUp.addAll(paused);
         update.setHeldUp(topic.name(), heldUp);
         if (paused.isEmpty()) return paused;

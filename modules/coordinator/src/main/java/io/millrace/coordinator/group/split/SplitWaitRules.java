@@ -10,6 +10,7 @@ import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.SplitCommand;
 import io.millrace.coordinator.group.state.SplitProgress.Scan;
+import io.millrace.coordinator.group.state.SplitProgress.Wait;
 import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -78,10 +80,16 @@ public final class SplitWaitRules {
         var withheld = new HashSet<PartitionId>();
         var ahead = new LinkedHashMap<ClusterView.Topic, Collection<Split>>();
         var gone = new TreeSet<>(update.progress().heldUp().keySet());
+        boolean isAnyHeldUp = false;
         for (var topic : update.withSplits(update.subscriptions())) {
             gone.remove(topic.name());
             var awaited = update.awaited(topic);
-            withheld.addAll(updateHeldUp(update, topic, awaited));
+            var ofTopic = update.withheld(topic);
+            withheld.addAll(ofTopic);
+            var heldUp = heldUp(update, topic, wait, awaited);
+            for (var child : ofTopic) heldUp.add(child.index());
+            update.setHeldUp(topic.name(), heldUp);
+            isAnyHeldUp |= !heldUp.isEmpty();
             if (!awaited.isEmpty()) ahead.put(topic, nextSplits(update, topic, awaited));
         }
         for (var topic : gone) update.setHeldUp(topic, new TreeSet<>());
@@ -90,21 +98,24 @@ public final class SplitWaitRules {
         // a classic group gets what was withheld only with its next assignment
         if (update.group() instanceof ClassicGroup classic && !wait.withheld().isEmpty()) {
             ClassicSplitRules.rebalanceIfDue(update, classic, wait, withheld);
-        } else if (ahead.isEmpty()) {
+        } else if (ahead.isEmpty() && !isAnyHeldUp) {
             update.setWait(null);
             return;
         }
         update.checkAfter(wait.intervalMs(update.nowMs()));
     }
 
-    /// Returns the children that are withheld.
-    private static List<PartitionId> updateHeldUp(SplitUpdate update, ClusterView.Topic topic, List<Integer> awaited) {
-        var withheld = update.withheld(topic);
+    /// The children that are still held up. A released child counts until it is assigned, so that a job which
+    /// leaves before that is reported. The leader of a classic group may never assign it.
+    private static SortedSet<Integer> heldUp(
+            SplitUpdate update, ClusterView.Topic topic, Wait wait, List<Integer> awaited) {
+        var lacking = new HashSet<>(awaited);
+        for (var child : update.unassignedChildren(topic))
+            if (!(update.group() instanceof ClassicGroup) || wait.withheld().contains(child))
+                lacking.add(child.index());
         var heldUp = update.heldUp(topic.name());
-        heldUp.retainAll(new HashSet<>(awaited));
-        for (var child : withheld) heldUp.add(child.index());
-        update.setHeldUp(topic.name(), heldUp);
-        return withheld;
+        heldUp.retainAll(lacking);
+        return heldUp;
     }
 
     /// The first split that the group has not passed in each ancestor of these children.

@@ -13,7 +13,6 @@ import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.SplitRecord;
 import io.millrace.model.PartitionId;
 import io.millrace.model.statemachine.Decision;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,30 +53,15 @@ public final class StartOffsetRules {
     /// Decides an OffsetCommit.
     public static Decision<GroupCommand, GroupRecord, GroupResponse> commit(
             @Nullable Group group, GroupCommand.CommitOffsets commit, Context context) {
-        var committed = OffsetCommitRules.decide(group, commit, context.nowMs(), context.config());
-        if (committed.records().isEmpty()) return committed;
-        if (commit.isReset()) return withResetChildren(committed, commit, context);
-        if (group == null || group.offsets().splitProgress().offers().isEmpty()) return committed;
+        var marked = commit.isReset() ? ResetRules.markRewound(commit, context.cluster()) : commit;
+        var committed = OffsetCommitRules.decide(group, marked, context.nowMs(), context.config());
+        if (group == null
+                || committed.records().isEmpty()
+                || group.offsets().splitProgress().offers().isEmpty()) return committed;
         var update = new SplitUpdate(group, context);
         update.add(committed);
         update.checkAfter(0);
         return update.decision();
-    }
-
-    /// Notes the children in which a reset has set the start; see [SplitGate#withholds].
-    private static Decision<GroupCommand, GroupRecord, GroupResponse> withResetChildren(
-            Decision<GroupCommand, GroupRecord, GroupResponse> committed,
-            GroupCommand.CommitOffsets reset,
-            Context context) {
-        var children = new HashMap<PartitionId, Long>();
-        for (var offset : reset.offsets()) {
-            var topic = context.cluster().topic(offset.topicId());
-            if (topic != null && !topic.splits().before(offset.partition()).isEmpty())
-                children.put(new PartitionId(topic.id(), offset.partition()), offset.offset());
-        }
-        if (children.isEmpty()) return committed;
-        var noted = new SplitRecord.ChildrenReset(reset.group(), children);
-        return committed.and(List.of(new Decision<>(List.of(noted), List.of())));
     }
 
     /// Turns provisional offsets into offers, or offers into offsets once the group has shown that it commits.

@@ -60,7 +60,7 @@ public final class GroupOffsets {
     }
 
     public void forgetSplitProgress() {
-        splitProgress = splitProgress.withoutMembers();
+        splitProgress = SplitProgress.NONE;
     }
 
     /// In how many partitions an offset is committed.

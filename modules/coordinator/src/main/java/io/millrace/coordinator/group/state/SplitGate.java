@@ -9,6 +9,10 @@ public record SplitGate(Group group, ClusterView cluster) {
     /// The metadata of the offsets that a growth gives a group which has not committed yet.
     public static final String PROVISIONAL = "set by growth";
 
+    /// The metadata of an offset inside a child, if an administrator has set it together with an offset before a
+    /// split.
+    public static final String REWOUND = "set by reset";
+
     /// The assignor of Kafka Streams, whose members fail if their partitions do not match their tasks.
     private static final String STREAMS_ASSIGNOR = "stream";
 
@@ -26,13 +30,11 @@ public record SplitGate(Group group, ClusterView cluster) {
     public boolean withholds(ClusterView.Topic topic, int partition) {
         if (!awaits(topic, partition)) return false;
         if (!cluster.pausesFetches()) return true;
-        long committed = committed(topic, partition);
-        if (committed < 0 || isProvisional(topic, partition)) return false;
-        var id = new PartitionId(topic.id(), partition);
+        if (committed(topic, partition) < 0 || isProvisional(topic, partition)) return false;
         var wait = progress().currentWait();
-        boolean wasRunning = wait != null && wait.withheld().contains(id);
+        boolean wasRunning = wait != null && wait.withheld().contains(new PartitionId(topic.id(), partition));
         // replicas pause only a fetch of the first record
-        return wasRunning || (committed > 0 && committed == progress().resetOffset(id));
+        return wasRunning || hasMetadata(topic, partition, REWOUND);
     }
 
     /// Whether the group waits at splits at all.
@@ -74,8 +76,12 @@ public record SplitGate(Group group, ClusterView cluster) {
     }
 
     public boolean isProvisional(ClusterView.Topic topic, int partition) {
+        return hasMetadata(topic, partition, PROVISIONAL) && committed(topic, partition) == 0;
+    }
+
+    private boolean hasMetadata(ClusterView.Topic topic, int partition, String metadata) {
         var offset = group.offsets().committed(topic.name(), partition);
-        return offset != null && offset.offset() == 0 && offset.metadata().equals(PROVISIONAL);
+        return offset != null && offset.metadata().equals(metadata);
     }
 
     public SplitProgress progress() {

@@ -72,7 +72,6 @@ public final class SplitProgress {
     private final Map<PartitionId, Long> pausedMs = new HashMap<>();
     private final Map<PartitionId, String> offers = new LinkedHashMap<>();
     private final Map<String, List<Integer>> heldUp = new TreeMap<>();
-    private Map<PartitionId, Long> resetOffsets = new HashMap<>();
     private @Nullable Wait currentWait;
     private Activity activity = Activity.NONE;
     private long nextProbeMs;
@@ -106,19 +105,6 @@ public final class SplitProgress {
         return Collections.unmodifiableMap(heldUp);
     }
 
-    /// The offset to which an administrator has last set a child; -1 if none is known.
-    public long resetOffset(PartitionId child) {
-        return resetOffsets.getOrDefault(child, -1L);
-    }
-
-    /// What remains when the group has no members. Offsets are reset in that time.
-    SplitProgress withoutMembers() {
-        if (resetOffsets.isEmpty()) return NONE;
-        var remaining = new SplitProgress();
-        remaining.resetOffsets = resetOffsets;
-        return remaining;
-    }
-
     public Activity activity() {
         return activity;
     }
@@ -139,7 +125,6 @@ public final class SplitProgress {
                 + begunMs.size()
                 + pausedMs.size()
                 + offers.size()
-                + resetOffsets.size()
                 + activity.ends().size();
         return entries * Group.PARTITION_BYTES;
     }
@@ -155,7 +140,6 @@ public final class SplitProgress {
                 assumed.merge(parent, offset, Math::max);
             case SplitRecord.ParentBegun begun -> begunMs.put(begun.parent(), begun.timeMs());
             case SplitRecord.OfferChanged changed -> offers.compute(changed.child(), (_, _) -> changed.taker());
-            case SplitRecord.ChildrenReset reset -> resetOffsets.putAll(reset.offsets());
             case SplitRecord.ActivityChanged changed -> activity = changed.activity();
             case SplitRecord.ProbeScheduled scheduled -> nextProbeMs = scheduled.timeMs();
             case SplitRecord.FetchPaused paused ->

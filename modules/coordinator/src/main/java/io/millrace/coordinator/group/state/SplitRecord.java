@@ -3,7 +3,6 @@ package io.millrace.coordinator.group.state;
 import io.millrace.model.PartitionId;
 import io.millrace.model.statemachine.Ephemeral;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of a group's [SplitProgress].
@@ -21,9 +20,6 @@ public sealed interface SplitRecord extends GroupRecord, Ephemeral {
     /// @param taker null to withdraw the offer
     record OfferChanged(
             String group, PartitionId child, @Nullable String taker) implements SplitRecord {}
-
-    /// An administrator has set these offsets of children.
-    record ChildrenReset(String group, Map<PartitionId, Long> offsets) implements SplitRecord {}
 
     record ActivityChanged(String group, SplitProgress.Activity activity) implements SplitRecord {}
 
