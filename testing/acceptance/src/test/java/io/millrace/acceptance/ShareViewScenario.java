@@ -87,6 +87,7 @@ class ShareViewScenario {
         }
         var bootstrap = broker.bootstrap();
         var dead = "dlq." + group;
+        Await.until("the dead letter", () -> DeadLetterScenario.countDead(broker, dead) > 0);
         assertEquals(1, TestTopics.readAll(broker, dead).size());
         Millrace.run(bootstrap, "dlq", "redrive", dead);
         assertEquals(List.of("from EU"), consume(bootstrap, view, group, 1));
