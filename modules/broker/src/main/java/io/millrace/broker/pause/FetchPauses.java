@@ -56,9 +56,13 @@ public final class FetchPauses {
         long nowNs = clock.monotonicNs();
         var client = context.connectionState().client().activity();
         var own = splits.of(id.index());
-        boolean isBehind = false;
-        for (var split : own) isBehind |= fetched.fetchOffset() < split.offset();
-        if (client != null && !own.isEmpty()) client.parentFetches().onFetch(id, isBehind, nowNs);
+        if (client != null && !own.isEmpty()) {
+            // an open split will be sealed at or after any end that the client has looked up
+            long knownEnd = client.lookups().of(id, nowNs).end();
+            boolean isBehind = false;
+            for (var split : own) isBehind |= fetched.fetchOffset() < (split.isOpen() ? knownEnd : split.offset());
+            client.parentFetches().onFetch(id, isBehind, nowNs);
+        }
         if (splits.before(id.index()).isEmpty()) return null;
         long connection = context.connection().id();
         return owner -> tables.of(owner)

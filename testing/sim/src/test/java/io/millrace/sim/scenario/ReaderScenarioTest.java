@@ -1,5 +1,8 @@
 package io.millrace.sim.scenario;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.millrace.sim.readers.ReaderSimulation;
 import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
@@ -40,6 +43,11 @@ class ReaderScenarioTest {
     @Tag("seeds")
     void everyReaderGetsTheRecordsOfAPlainTopic() {
         Scenario.READERS.runSeeds(DEFAULT_SEEDS);
+    }
+
+    @Test
+    void aSlowReaderThatLooksUpTheEndWhileASplitIsOpenKeepsItsOrder() {
+        assertDoesNotThrow(() -> new ReaderSimulation(4176, null).run());
     }
 
     @Tag("nightly")
