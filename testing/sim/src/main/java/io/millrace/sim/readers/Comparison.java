@@ -69,10 +69,21 @@ final class Comparison {
         return without(tested.processed, twin.processed);
     }
 
-    /// Whether the extra records are new to the application.
+    /// Whether the extra records are new to the application, or are repeated only because it commits one too low.
     boolean hasNoRepetition() {
         return extra().stream()
-                .allMatch(record -> !seen.contains(record) && Collections.frequency(tested.processed, record) == 1);
+                .allMatch(record -> (!seen.contains(record) || isLeftUncommitted(record))
+                        && Collections.frequency(tested.processed, record) == 1);
+    }
+
+    /// Such a record was the last of its key in the earlier phases.
+    private boolean isLeftUncommitted(String record) {
+        var parts = record.split("=", 2);
+        return cell.habit().commit() == Commit.ONE_TOO_LOW
+                && seen.stream()
+                        .map(each -> each.split("=", 2))
+                        .filter(each -> each[0].equals(parts[0]))
+                        .allMatch(each -> Integer.parseInt(each[1]) <= Integer.parseInt(parts[1]));
     }
 
     /// Whether there was a difference in an earlier phase, after which the twins may have committed differently.
