@@ -83,17 +83,17 @@ public final class RecordingReader implements MetadataLog.Reader {
     }
 
     /// Blocks the next call of `onCaughtUp` until [#release].
-    synchronized void hold() {
+    public synchronized void hold() {
         isHeld = true;
     }
 
-    synchronized void release() {
+    public synchronized void release() {
         isHeld = false;
         notifyAll();
     }
 
     /// Whether a call is blocked.
-    synchronized boolean isBlocked() {
+    public synchronized boolean isBlocked() {
         return isBlocked;
     }
 

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.protocol.ClientId;
@@ -401,8 +402,8 @@ public final class RatisMetadataLog implements MetadataLog {
         return RatisConfig.MAX_ENTRY_BYTES;
     }
 
-    /// A node that the new leader cannot connect to would go on leading until its election timeout. So it steps down
-    /// as soon as a voter refuses it.
+    /// A node that the new leader cannot connect to would go on leading until its election timeout. So it steps
+    /// down as soon as a voter refuses it.
     @Override
     public void transferLeadership(List<Integer> candidates) {
         transferLeadership(candidates, contactTimes.nextRefusal());
@@ -442,20 +443,23 @@ public final class RatisMetadataLog implements MetadataLog {
         var running = server;
         if (running == null) return;
         var known = stateMachine;
-        if (known != null) known.expectClose();
-        awaitOwnShutdown(running);
+        awaitOwnShutdown(running, known != null && !known.expectClose());
         closeServer(running);
         LOG.info("metadata log in {} closed", dir);
     }
 
     /// Closing the server does not wait for a shutdown that Ratis has begun by itself, and which still writes to
     /// the files.
-    private void awaitOwnShutdown(RaftServer running) {
+    ///
+    /// @param isDue whether Ratis has a reason to shut down, even if it has not begun yet
+    private void awaitOwnShutdown(RaftServer running, boolean isDue) {
         try {
             var info = running.getDivision(groupId).getInfo();
-            for (int i = 0; i < MAX_SHUTDOWN_POLLS && info.getLifeCycleState() == LifeCycle.State.CLOSING; i++)
-                SHUTDOWN_POLL_INTERVAL.sleep();
-            if (info.getLifeCycleState() == LifeCycle.State.CLOSING)
+            BooleanSupplier isPending = () -> isDue
+                    ? info.getLifeCycleState() != LifeCycle.State.CLOSED
+                    : info.getLifeCycleState() == LifeCycle.State.CLOSING;
+            for (int i = 0; i < MAX_SHUTDOWN_POLLS && isPending.getAsBoolean(); i++) SHUTDOWN_POLL_INTERVAL.sleep();
+            if (isPending.getAsBoolean())
                 LOG.warn("the metadata log in {} is closed before Ratis has completed its own shutdown", dir);
         } catch (IOException e) {
             LOG.debug("Ratis does not know the metadata log in {} any more", dir, e);

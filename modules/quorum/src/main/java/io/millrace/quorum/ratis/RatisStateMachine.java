@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.ClientId;
@@ -41,6 +43,16 @@ final class RatisStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 30_000;
 
+    private enum Shutdown {
+        BY_OWNER,
+        BY_EXCEPTION
+    }
+
+    /// Work of the updater thread that calls the reader.
+    private interface Step<E extends Exception> {
+        void run() throws E;
+    }
+
     private final MetadataLog.Reader reader;
     private final RaftGroupId groupId;
     private final RaftPeerId self;
@@ -56,8 +68,17 @@ final class RatisStateMachine extends BaseStateMachine {
     /// down after an entry that cannot be decoded, the entry is the reason.
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    /// Whether a write has failed. Then no snapshot is written either, since it might be incomplete.
+    /// Whether a write or the reader has failed. Then no snapshot is written either, since it might be incomplete.
     private volatile boolean hasFailed;
+
+    /// Who shuts Ratis down; null while nobody does. If an exception reaches the updater thread after the owner
+    /// has begun to close the server, that thread spins and the owner waits for it permanently. So only the first
+    /// of the two takes effect.
+    private final AtomicReference<@Nullable Shutdown> shutdown = new AtomicReference<>();
+
+    /// Whether the reader has failed during the owner's shutdown. The remaining entries are read at the next
+    /// start. Accessed on the updater thread.
+    private boolean skipsRemainingEntries;
 
     /// Whether the reader was last notified that this node leads. Guarded by the lock of this object.
     private boolean isLeading;
@@ -98,12 +119,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Another voter has installed a snapshot in the storage. It replaces the current state.
     @Override
     public void reinitialize() throws IOException {
-        try {
-            load(storage.loadLatestSnapshot());
-        } catch (IOException e) {
-            reportFailure(String.valueOf(e.getMessage()), false);
-            throw e;
-        }
+        stopOnFailure(() -> load(storage.loadLatestSnapshot()), e -> String.valueOf(e.getMessage()));
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -123,22 +139,36 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         var entry = transaction.getLogEntry();
-        try {
+        read(entry.getIndex(), () -> {
             reader.apply(
                     entry.getIndex(),
                     entry.getStateMachineLogEntry().getLogData().toByteArray());
             advance(entry.getTerm(), entry.getIndex());
-        } catch (RuntimeException e) {
-            reportFailure(
-                    "the entry at index %d cannot be read: %s".formatted(entry.getIndex(), e.getMessage()), false);
-            throw e;
-        }
+        });
         bytesUntilSnapshot -= entry.getStateMachineLogEntry().getLogData().size();
         if (bytesUntilSnapshot < 0 && entry.getIndex() >= committedIndex()) {
             bytesUntilSnapshot = RatisConfig.BYTES_PER_SNAPSHOT;
             Thread.ofVirtual().name("metadata-snapshot").start(this::requestSnapshot);
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void read(long index, Step<RuntimeException> step) {
+        stopOnFailure(step, e -> "the entry at index %d cannot be read: %s".formatted(index, e.getMessage()));
+    }
+
+    /// Runs a step. If it fails, the reader gets no further entry.
+    private <E extends Exception> void stopOnFailure(Step<E> step, Function<Exception, String> why) throws E {
+        if (skipsRemainingEntries) return;
+        try {
+            step.run();
+        } catch (Exception e) {
+            boolean isClosing = shutdown.compareAndExchange(null, Shutdown.BY_EXCEPTION) == Shutdown.BY_OWNER;
+            reportFailure(why.apply(e), false);
+            if (!isClosing) throw e;
+            skipsRemainingEntries = true;
+            LOG.warn("the metadata log closes without applying its last entries: {}", why.apply(e));
+        }
     }
 
     /// Ratis itself counts only entries. Not on the updater thread, since this waits for that thread.
@@ -156,7 +186,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /// An internal entry of Ratis is committed.
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        advance(term, index);
+        read(index, () -> advance(term, index));
     }
 
     private void advance(long term, long index) {
@@ -219,6 +249,10 @@ final class RatisStateMachine extends BaseStateMachine {
     /// other voters may have elected a leader in a later term, and this node may know it already.
     @Override
     public void notifyLeaderReady() {
+        stopOnFailure(this::beginLeading, e -> "this node cannot begin to lead: " + e.getMessage());
+    }
+
+    private void beginLeading() {
         reader.onCaughtUp();
         synchronized (this) {
             isLeading = true;
@@ -254,8 +288,11 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /// The log is being closed on purpose, so its end is not reported.
-    void expectClose() {
+    ///
+    /// @return false if Ratis has been given an exception, and so shuts down by itself
+    boolean expectClose() {
         ended.set(true);
+        return shutdown.compareAndExchange(null, Shutdown.BY_OWNER) != Shutdown.BY_EXCEPTION;
     }
 
     /// Called when Ratis shuts down. It does so by itself when this node requests votes, and the other voters

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The contract on a real disk, and cases that are specific to Ratis.
 class RatisMetadataLogTest extends MetadataLogContract {
+
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     @TempDir
     Path dir;
@@ -97,6 +101,47 @@ class RatisMetadataLogTest extends MetadataLogContract {
         assertInstanceOf(Committed.class, loop.await(log.propose(bytes("still here"), loop)));
     }
 
+    /// Ratis applies all committed entries before it stops.
+    @Test
+    void aReaderThatFailsDuringTheCloseDoesNotBlockIt() throws Exception {
+        var reader = new RecordingReader(loop);
+        var log = lead(reader);
+        loop.await(log.propose(bytes("good"), loop));
+        reader.hold();
+        var _ = log.propose(bytes("held"), loop);
+        loop.until(reader::isBlocked);
+        long heldIndex = log.state().committedIndex();
+        var _ = proposeAll(log, List.of("poison", "after"));
+        awaitCondition(() -> log.state().committedIndex() >= heldIndex + 2);
+
+        var closing = Thread.ofPlatform().daemon().start(log::close);
+        awaitCondition(RatisMetadataLogTest::waitsForTheUpdater);
+        reader.release();
+
+        assertTrue(closing.join(DEADLINE), "the log does not close");
+        assertFalse(reader.entries().contains("after"), reader.entries()::toString);
+        var next = new RecordingReader(loop);
+        try (var reopened = log()) {
+            reopened.start(next);
+            loop.until(() -> !next.failures().isEmpty());
+        }
+        assertEquals(List.of("good", "held"), next.entries());
+    }
+
+    private static boolean waitsForTheUpdater() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
+    }
+
+    private static void awaitCondition(BooleanSupplier condition) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + DEADLINE.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() < deadlineNs, "waited too long");
+            Thread.sleep(10);
+        }
+    }
+
     /// Ratis closes the state machine after its own failures; that must not be reported as a second reason.
     @Test
     void onlyTheFirstFailureIsReported() throws IOException {
@@ -152,7 +197,8 @@ class RatisMetadataLogTest extends MetadataLogContract {
         }
     }
 
-    /// Ratis keeps the entries of its open segment in the heap, and an index of all entries that it has not deleted.
+    /// Ratis keeps the entries of its open segment in the heap, and an index of all entries that it has not
+    /// deleted.
     @Test
     void aLongRunKeepsOnlyTheEntriesSinceThePreviousSnapshot() throws IOException {
         var reader = new RecordingReader(loop);
