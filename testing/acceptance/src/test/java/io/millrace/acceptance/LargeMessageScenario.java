@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,11 @@ class LargeMessageScenario {
     @BeforeAll
     void writeAMessageThatIsTooLargeBetweenSmallMessages() {
         topic = write(List.of("before", "x".repeat(67 * MB), "after"), List.of());
+    }
+
+    @AfterEach
+    void theNodeHasNotRunOutOfMemory() {
+        assertTrue(node.process().isAlive(), node.process()::transcript);
     }
 
     @AfterAll
@@ -181,15 +187,23 @@ class LargeMessageScenario {
                 + (char) SchemaRequests.id(SchemaRequests.post(node.httpUri("/subjects/any/versions"), schema));
     }
 
-    /// The most that release 0.5 has decoded with this heap.
+    /// The most that release 0.5 has decoded with this heap. Meanwhile, each new share group makes the node
+    /// decompress the message of 67 MB, to look at its headers.
     @Test
     void aDocumentOfTwelveMegabytesIsDecoded() throws Exception {
         var row = "{\"id\":12345,\"status\":\"shipped\",\"city\":\"Oslo\"},";
         var document = "[" + row.repeat(12 * MB / row.length()) + "{}]";
         var name = write(List.of(prefixOfAnyJson() + document), List.of());
 
-        var read = api.get("topics/" + name + "/messages?decode=true");
-        assertTrue(document.equals(read.at("/decoded/0:0/value").asText()));
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var read = threads.submit(() -> readWhenFree("topics/" + name + "/messages?decode=true"));
+            for (int i = 0; !read.isDone(); i++) {
+                TestTopics.setGroupConfig(node, "beside-" + i, "share.auto.offset.reset", "earliest");
+                var worker = new HttpWorker(api, "beside-" + i, topic);
+                assertEquals("before", worker.receiveOne("").at("/value").asText());
+            }
+            assertTrue(document.equals(read.get().at("/decoded/0:0/value").asText()));
+        }
     }
 
     @Test

@@ -12,8 +12,10 @@ import io.millrace.registry.Decoding;
 import io.millrace.registry.SchemaAnswer;
 import io.millrace.registry.SchemaQuery;
 import io.millrace.registry.rest.RegistryAccess;
+import io.millrace.registry.schema.FramedPayload;
 import io.millrace.registry.schema.RecordPart;
 import io.millrace.registry.schema.SchemaId;
+import io.millrace.wire.LargeRecordLock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Decodes keys and values with the schemas of the registry. Any thread may use it.
 public final class SchemaRecordDecoder implements RecordDecoder {
 
-    /// Data of other clients can begin like a schema id by chance, with a different one each time. Each is looked up.
+    /// Data of other clients can begin like a schema id by chance, with a different one each time. Each is looked
+    /// up.
     private static final int MAX_SCHEMAS = 50;
 
     /// Enough for a usual key beside a value of any size.
@@ -35,11 +38,8 @@ public final class SchemaRecordDecoder implements RecordDecoder {
 
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-    /// The tree of a value can take hundreds of times its size, so larger values are decoded one at a time.
+    /// The tree of a value can take hundreds of times its size, so larger values need the [LargeRecordLock].
     private static final long MAX_CONCURRENT_BYTES = HEAP_BYTES / 4096;
-
-    /// Held by the request that decodes a larger value.
-    private final Object largeValueLock = new Object();
 
     private final SchemaStore store;
     private final @Nullable AccessRules rules;
@@ -63,21 +63,28 @@ public final class SchemaRecordDecoder implements RecordDecoder {
             Function<SchemaId, SchemaAnswer> schemas =
                     id -> find(new SchemaQuery(producedTo(image, each.topic(), record), part, id), known, access);
             decoded.add(Optional.ofNullable(each.bytesOf(part))
-                    .flatMap(data -> withinHeap(
-                            data,
-                            record,
-                            maxBytes -> decoding.decode(
-                                    data, record.lastHeader(part.header()), schemas, _ -> {}, maxBytes))));
+                    .flatMap(data -> decode(decoding, data, record, record.lastHeader(part.header()), schemas)));
         }
         return decoded;
     }
 
-    private Optional<String> withinHeap(ByteBuffer data, LogRecord record, LongFunction<Optional<String>> decode) {
-        if (data.remaining() <= MAX_CONCURRENT_BYTES) return decode.apply(maxBytes(data, record));
-        synchronized (largeValueLock) {
-            long freeBytes = Math.max(HEAP_BYTES / 32, store.sharedHeap().freeBytes());
-            return decode.apply(Math.min(freeBytes, maxBytes(data, record)));
+    /// @param schemas remembers its answers
+    private Optional<String> decode(
+            Decoding decoding,
+            ByteBuffer data,
+            LogRecord record,
+            @Nullable ByteBuffer header,
+            Function<SchemaId, SchemaAnswer> schemas) {
+        LongFunction<Optional<String>> within = maxBytes -> decoding.decode(data, header, schemas, _ -> {}, maxBytes);
+        if (data.remaining() <= MAX_CONCURRENT_BYTES) return within.apply(maxBytes(data, record));
+        // The look-up of a schema can wait for file threads, so it comes before the lock.
+        if (decoding.needsRegistry()) {
+            var _ = FramedPayload.read(header, data).map(framed -> schemas.apply(framed.id()));
         }
+        return LargeRecordLock.get(() -> {
+            long freeBytes = Math.max(HEAP_BYTES / 32, store.sharedHeap().freeBytes());
+            return within.apply(Math.min(freeBytes, maxBytes(data, record)));
+        });
     }
 
     /// The heap for decoding a key or a value: only a decoding that would exhaust the heap is given up. A large
