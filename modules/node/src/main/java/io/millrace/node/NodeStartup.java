@@ -220,7 +220,6 @@ final class NodeStartup {
         var loops = resources.push(
                 EventLoopGroup.startWithControlLoop(config.loopCount(), clock, config.netLimits(), metrics));
         progress.setLogDir(logDirectories::status);
-        BlockedLoops.watch(loops, logDirectories::stallReason);
         return new LocalParts(
                 config,
                 credentials,
@@ -246,6 +245,8 @@ final class NodeStartup {
                 PeerNetwork.open(config, local.credentials(), local.joinOptions(), loops, partitionHandler, clock));
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
+        BlockedLoops.watch(
+                loops, logDirectories::stallReason, () -> quorum.image().brokers().size() > 1);
         var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
         resources.push(() -> recoveryFiles.saveIfDiverged(quorum, quorum.image()));
         var recovery = new RecoveryParticipant(

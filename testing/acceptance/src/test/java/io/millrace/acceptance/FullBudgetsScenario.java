@@ -86,7 +86,7 @@ class FullBudgetsScenario {
             assertRefusesPartitions(admin);
             assertRefusesAQueue(admin);
             assertRefusesTheLargeRecordOverHttp();
-            writeToWideTopics();
+            writeToWideTopics(node);
             assertServes(rpc, 1);
             stored = stored(admin);
             node.kill9();
@@ -137,7 +137,8 @@ class FullBudgetsScenario {
                 .toList();
     }
 
-    private void writeToWideTopics() throws Exception {
+    /// The node has no memory for an idempotent producer. So a lost connection would append records twice.
+    private void writeToWideTopics(ChildProcess node) throws Exception {
         var settings = Map.<String, Object>of(
                 "bootstrap.servers",
                 bootstrap,
@@ -152,7 +153,7 @@ class FullBudgetsScenario {
                 var sent = IntStream.range(0, PARTITIONS_PER_TOPIC)
                         .mapToObj(index -> producer.send(new ProducerRecord<>(topic, index, null, topic + "/" + index)))
                         .toList();
-                for (var record : sent) assertEquals(0, record.get().offset());
+                for (var record : sent) assertEquals(0, record.get().offset(), node::transcript);
             }
         }
     }

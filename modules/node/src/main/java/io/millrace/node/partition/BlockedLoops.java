@@ -3,6 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.net.EventLoopGroup;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +13,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A disk that responds again has much to write, and may hold up a loop for a moment. That loop goes on to answer
 /// its clients, so they stay connected.
+///
+/// The clients of the only broker stay connected too. They have no other node to use, and a producer that is not
+/// idempotent would write its unanswered batches twice.
 public final class BlockedLoops {
 
     /// Other loops do not wait any longer for a loop whose thread they share.
@@ -24,24 +28,27 @@ public final class BlockedLoops {
 
     private final EventLoopGroup loops;
     private final Supplier<Optional<String>> stallReason;
+    private final BooleanSupplier hasOtherBrokers;
     private boolean wereBlocked;
 
-    private BlockedLoops(EventLoopGroup loops, Supplier<Optional<String>> stallReason) {
+    private BlockedLoops(EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
         this.loops = loops;
         this.stallReason = stallReason;
+        this.hasOtherBrokers = hasOtherBrokers;
     }
 
     /// Starts to check the loops.
     ///
     /// @param stallReason which disk does not respond at the moment; empty if all respond
-    public static void watch(EventLoopGroup loops, Supplier<Optional<String>> stallReason) {
-        loops.control().execute(new BlockedLoops(loops, stallReason)::check);
+    public static void watch(EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
+        loops.control().execute(new BlockedLoops(loops, stallReason, hasOtherBrokers)::check);
     }
 
     private void check() {
         loops.separateIfBlocked(MAX_SHARED_ITERATION);
         var stall = stallReason.get();
-        boolean areBlocked = (wereBlocked || stall.isPresent()) && loops.disconnectIfBlocked(MAX_ITERATION);
+        boolean canFailOver = stall.isPresent() && hasOtherBrokers.getAsBoolean();
+        boolean areBlocked = (wereBlocked || canFailOver) && loops.disconnectIfBlocked(MAX_ITERATION);
         if (areBlocked && !wereBlocked)
             LOG.warn("disconnecting clients, so that they use other nodes: {}", stall.orElseThrow());
         wereBlocked = areBlocked;
