@@ -12,7 +12,7 @@ import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.replica.ReadContext;
+import io.millrace.replica.read.ReadContext;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;

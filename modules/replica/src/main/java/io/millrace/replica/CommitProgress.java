@@ -3,8 +3,11 @@ package io.millrace.replica;
 import io.millrace.log.Log;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
-import io.millrace.replica.AppendResult.Appended;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendResult;
+import io.millrace.replica.append.AppendResult.Appended;
+import io.millrace.replica.append.AppendResult.Refused;
+import io.millrace.replica.waiting.FetchWaiters;
+import io.millrace.replica.waiting.HighWatermark;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -56,7 +59,7 @@ final class CommitProgress {
         fetchWaiters.notifyStable(lastStableOffset());
     }
 
-    /// Suspends or resumes the commits of a leader, see [LeaderState#isHandingOver].
+    /// Suspends or resumes the commits of a leader, see `LeaderState.isHandingOver`.
     void checkHandover() {
         var leader = role.leaderState();
         if (leader != null && leader.updateHandover(replication.image(), replication.runningNs())) advance();

@@ -6,6 +6,8 @@ import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.model.InsertionOrdered;
 import io.millrace.model.PartitionId;
 import io.millrace.net.Loop;
+import io.millrace.replica.context.ShardContext;
+import io.millrace.replica.fetch.Follower;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -85,7 +87,7 @@ final class CorruptReplicas {
                 partition.state().leader());
         // the state of the producers cannot be rebuilt from records whose markers are purged
         boolean isPurged = end < partition.log().purges().point().end();
-        return isPurged ? new FollowerState.Action.StartAnew() : new FollowerState.Action.Truncate(end);
+        return isPurged ? new Follower.Action.StartAnew() : new Follower.Action.Truncate(end);
     }
 
     /// Whether the controller has decided to keep the replica, because no other one has all records.

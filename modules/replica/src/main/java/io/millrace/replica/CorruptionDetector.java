@@ -1,6 +1,8 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
+import io.millrace.replica.read.ReadContext;
+import io.millrace.replica.read.RepeatedFetches;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

@@ -2,11 +2,17 @@ package io.millrace.replica;
 
 import io.millrace.log.EpochEnd;
 import io.millrace.log.directory.DormantLog;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.controller.LogPosition;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PurgePoint;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.leader.PartitionLeadership;
+import io.millrace.replica.read.ReadContext;
+import io.millrace.replica.read.ReadResult;
+import io.millrace.replica.waiting.OneShotListeners;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -149,6 +155,13 @@ public final class DormantReplica implements Replica {
 
     PartitionSlot slot() {
         return slot;
+    }
+
+    /// Whether its log is in this directory, and has closed segments that are due for verification.
+    public boolean needsVerificationIn(LogDirectory directory) {
+        return log().directory() == directory
+                && summary().oldest().isClosed()
+                && directory.scrubber().isDue(slot.name());
     }
 
     DormantLog log() {

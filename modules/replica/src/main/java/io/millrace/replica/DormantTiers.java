@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.disk.DiskSpace;
 import io.millrace.log.producer.TransactionPosition;
 import io.millrace.logdir.LogSummary;
+import io.millrace.replica.config.TopicConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

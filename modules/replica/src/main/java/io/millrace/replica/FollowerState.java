@@ -6,6 +6,9 @@ import io.millrace.model.PurgePoint;
 import io.millrace.model.SegmentAge;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.fetch.FetchedBacklog;
+import io.millrace.replica.fetch.Follower;
+import io.millrace.replica.leader.PartitionLeadership;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchPosition;
 import io.millrace.rpc.FetchedPartition;
@@ -29,36 +32,7 @@ import org.slf4j.LoggerFactory;
 ///    They see nothing while this log starts before the leader's, since the two may differ there.
 /// 5. No tombstone or transaction marker is missing for a record in this log ([PurgeCheck]).
 /// 6. No committed record is truncated, unless the cluster has given it up ([TruncationGuard]).
-final class FollowerState {
-
-    /// What to do after a fetch response has been applied.
-    sealed interface Action {
-
-        /// Continue to fetch.
-        ///
-        /// @param hasMore whether the leader has more records that it can send at once
-        record Continue(boolean hasMore) implements Action {}
-
-        /// The log must be truncated to `end`: from there on it differs from the leader's.
-        record Truncate(long end) implements Action {}
-
-        /// The log must be cleared and restarted at `start`: the leader has deleted the records that would follow
-        /// in this log.
-        ///
-        /// @param producerSnapshot the state of the producers at `start`; null if it is unknown
-        record Restart(long start, @Nullable ByteBuffer producerSnapshot) implements Action {}
-
-        /// The log must be cleared and copied again: it cannot be continued so that readers get the same as from the
-        /// leader's compacted log.
-        record StartAnew() implements Action {}
-
-        /// The log of a leader must be cleared and restarted at `start`, where the records in the object store
-        /// end.
-        record SkipTo(long start) implements Action {}
-
-        /// Try again later; `reason` is a clause for the log.
-        record Backoff(String reason) implements Action {}
-    }
+final class FollowerState implements Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(FollowerState.class);
 
@@ -66,6 +40,7 @@ final class FollowerState {
     private final Log log;
     private final PartitionLeadership leadership;
     private final PurgeCheck purgeCheck;
+    private final ShardReplication replication;
     private final TruncationGuard truncationGuard;
     private final FetchedBacklog backlog = new FetchedBacklog();
     private int failures;
@@ -88,24 +63,37 @@ final class FollowerState {
             Log log,
             PartitionLeadership leadership,
             PurgeCheck purgeCheck,
-            TruncationGuard truncationGuard) {
+            ShardReplication replication) {
         this.partition = partition;
         this.log = log;
         this.leadership = leadership;
         this.purgeCheck = purgeCheck;
-        this.truncationGuard = truncationGuard;
+        this.replication = replication;
+        this.truncationGuard = replication.truncationGuard();
     }
 
-    PartitionId id() {
+    @Override
+    public PartitionId id() {
         return partition.id();
     }
 
-    Partition partition() {
-        return partition;
+    @Override
+    public String topic() {
+        return partition.topic();
     }
 
-    /// Whether the partition still fetches from this leader in this epoch.
-    boolean isCurrent() {
+    @Override
+    public long logEndOffset() {
+        return partition.logEndOffset();
+    }
+
+    @Override
+    public void truncate(Action action) {
+        replication.restart(partition, action);
+    }
+
+    @Override
+    public boolean isCurrent() {
         return partition.role().followerState() == this && !isPaused;
     }
 
@@ -120,11 +108,13 @@ final class FollowerState {
         return isPaused;
     }
 
-    int nodeId() {
+    @Override
+    public int nodeId() {
         return leadership.nodeId();
     }
 
-    int leader() {
+    @Override
+    public int leader() {
         return leadership.state().leader();
     }
 
@@ -132,8 +122,8 @@ final class FollowerState {
         return leadership.epoch();
     }
 
-    /// Whether this replica is in the ISR or an eligible leader replica.
-    boolean isInSyncOrEligible() {
+    @Override
+    public boolean isInSyncOrEligible() {
         return partition.leadership().isInSyncOrEligible();
     }
 
@@ -145,22 +135,20 @@ final class FollowerState {
         return partition.state().inSync().contains(nodeId());
     }
 
-    /// The position to fetch from next.
-    ///
-    /// @param maxBytes the most bytes to be sent, unless the next batch is larger
-    FetchPosition fetchPosition(int maxBytes) {
+    @Override
+    public FetchPosition fetchPosition(int maxBytes) {
         int fetchBytes = Math.max(maxBytes, incompleteBatchBytes);
         return new FetchPosition(
                 id(), log.endOffset(), log.checkpointedStartOffset(), epoch(), lastEpoch(), fetchBytes);
     }
 
-    /// The log start offset as synced to disk.
-    long logStart() {
+    @Override
+    public long logStart() {
         return log.checkpointedStartOffset();
     }
 
-    /// Applies a leader's fetch response; its bytes are not needed any more when this returns.
-    Action onFetched(FetchedPartition fetched, int maxBytes) {
+    @Override
+    public Action onFetched(FetchedPartition fetched, int maxBytes) {
         return isCurrent()
                 ? partition.role().onFetched(fetched, maxBytes)
                 : new Action.Backoff("this node does not follow the leader any more");
@@ -351,36 +339,33 @@ final class FollowerState {
         if (start > log.startOffset()) log.advanceStartOffset(start);
     }
 
-    /// The durable offset to report to the leader; null when there is nothing new.
-    @Nullable
-    DurableOffset pollDurableOffset() {
+    @Override
+    public @Nullable DurableOffset pollDurableOffset() {
         long end = log.durableEnd();
         if (!isConfirmed || end == reportedEnd) return null;
         reportedEnd = end;
         return new DurableOffset(id(), epoch(), end);
     }
 
-    /// Counts a failed fetch.
-    ///
-    /// @return how many failed in a row before it
-    int countFailure() {
+    @Override
+    public int countFailure() {
         backlog.reset();
         return failures++;
     }
 
-    /// See [FetchedBacklog#lastBytes].
-    int lastBacklogBytes() {
+    @Override
+    public int lastBacklogBytes() {
         return backlog.lastBytes();
     }
 
-    void onConnectionLost() {
+    @Override
+    public void onConnectionLost() {
         backlog.reset();
         resetReported();
     }
 
-    /// The partition is fetched over a new connection. So the durable offset is reported again, but only after the
-    /// leader's next response.
-    void resetReported() {
+    @Override
+    public void resetReported() {
         isConfirmed = false;
         reportedEnd = -1;
     }

@@ -2,6 +2,8 @@ package io.millrace.replica;
 
 import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.model.PartitionId;
+import io.millrace.replica.context.Peers;
+import io.millrace.replica.leader.LeaderState;
 import io.millrace.rpc.LeaderNotice;
 import io.millrace.rpc.LeaderNotice.Answer;
 import io.millrace.rpc.PeerApi;

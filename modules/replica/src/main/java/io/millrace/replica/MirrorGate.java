@@ -6,7 +6,8 @@ import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendOptions;
+import io.millrace.replica.append.AppendResult.Refused;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 

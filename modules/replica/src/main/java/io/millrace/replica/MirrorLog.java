@@ -8,6 +8,8 @@ import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.model.Promise;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.append.AppendOptions;
+import io.millrace.replica.append.AppendResult;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.replica.context.ShardContext;
 import io.millrace.rpc.LeaderNotice.Answer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
+import io.millrace.replica.context.ShardContext;
 import io.millrace.rpc.LeaderNotice;
 import io.millrace.rpc.LeaderNotice.Answer;
 import io.millrace.rpc.PeerHandler;

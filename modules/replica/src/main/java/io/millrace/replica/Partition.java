@@ -10,7 +10,15 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendOptions;
+import io.millrace.replica.append.AppendResult;
+import io.millrace.replica.append.AppendResult.Refused;
+import io.millrace.replica.append.TransactionEnd;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.leader.PartitionLeadership;
+import io.millrace.replica.read.ReadContext;
+import io.millrace.replica.read.ReadResult;
+import io.millrace.replica.waiting.FetchWaiters;
 import io.millrace.rpc.DurableOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -287,7 +295,7 @@ public final class Partition implements Replica {
     }
 
     /// Retention, compaction and verification of this partition.
-    PartitionMaintenance maintenance() {
+    public PartitionMaintenance maintenance() {
         return maintenance;
     }
 

@@ -10,8 +10,14 @@ import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
-import io.millrace.replica.AppendResult.Appended;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendOptions;
+import io.millrace.replica.append.AppendResult;
+import io.millrace.replica.append.AppendResult.Appended;
+import io.millrace.replica.append.AppendResult.Refused;
+import io.millrace.replica.append.LowestSequences;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.validation.BatchValidator;
+import io.millrace.replica.validation.ValidationQueue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,7 +65,7 @@ final class PartitionAppender implements PartitionExtension.Host {
         this.gate = new MirrorGate(partition, replication);
         this.extensions = new PartitionExtensions(replication.extensionFactories(), this);
         this.validator = new BatchValidator(
-                partition.topic(), replication.codecs(), replication.schemas(), replication.clock(), extensions);
+                partition.topic(), replication.codecs(), replication.schemas(), replication.clock(), extensions::withhold);
         this.validations = new ValidationQueue(replication, this::appendValidated);
         this.transactions = new PartitionTransactions(partition, this, lowestSequences, log, replication);
     }

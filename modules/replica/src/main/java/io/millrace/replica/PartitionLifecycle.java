@@ -20,6 +20,11 @@ import io.millrace.replica.ReplicaState.Open;
 import io.millrace.replica.ReplicaState.Signal;
 import io.millrace.replica.ReplicaState.Work;
 import io.millrace.replica.Shard.LookupResult;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.context.LatestTopicConfig;
+import io.millrace.replica.context.ShardContext;
+import io.millrace.replica.fetch.Follower;
+import io.millrace.replica.leader.PartitionLeadership;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -331,20 +336,20 @@ final class PartitionLifecycle {
 
     /// Truncates or restarts the log of a replica on a file thread. Meanwhile the partition is not open;
     /// afterwards it is another [Partition].
-    private void truncateOrRestart(Partition partition, FollowerState.Action action) {
+    private void truncateOrRestart(Partition partition, Follower.Action action) {
         var slot = slotOf(partition);
         if (slot == null) return;
         BlockingOperation operation = switch (action) {
-            case FollowerState.Action.Truncate(long end) ->
+            case Follower.Action.Truncate(long end) ->
                 saving(new Removal.Truncation(partition), end, log -> log.truncateTo(end));
-            case FollowerState.Action.Restart(long start, var producers) ->
+            case Follower.Action.Restart(long start, var producers) ->
                 saving(
                         new Removal.Restart(partition),
                         partition.log().startOffset(),
                         log -> log.truncateFullyAndStartAt(start, producers));
-            case FollowerState.Action.StartAnew _ -> Log::startAnew;
-            case FollowerState.Action.SkipTo(long start) -> log -> skipTo(log, start);
-            case FollowerState.Action.Continue _, FollowerState.Action.Backoff _ -> _ -> {};
+            case Follower.Action.StartAnew _ -> Log::startAnew;
+            case Follower.Action.SkipTo(long start) -> log -> skipTo(log, start);
+            case Follower.Action.Continue _, Follower.Action.Backoff _ -> _ -> {};
         };
         suspend(slot, partition, Errors.NOT_LEADER_OR_FOLLOWER);
         context.logDirectories().runBlocking(partition.log(), operation, loop, opened -> {

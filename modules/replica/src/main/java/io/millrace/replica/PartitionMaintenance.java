@@ -4,14 +4,16 @@ import io.millrace.log.Log;
 import io.millrace.log.LogCleaner;
 import io.millrace.log.compaction.CleaningResult.Outcome;
 import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.replica.validation.BatchCodecs;
 import java.io.IOException;
 
 /// Background work on the log of one partition: retention, compaction, verification, and flushing when it is idle.
-final class PartitionMaintenance {
+public final class PartitionMaintenance {
 
     private final Partition partition;
     private final Log log;
@@ -25,6 +27,11 @@ final class PartitionMaintenance {
         this.partition = partition;
         this.log = log;
         this.replication = replication;
+    }
+
+    /// Whether the log is in this directory.
+    public boolean isIn(LogDirectory directory) {
+        return replication.directoryOf(log) == directory;
     }
 
     /// A read of the log failed, or a follower cannot use what it gets: verify the log soon.
@@ -96,7 +103,7 @@ final class PartitionMaintenance {
     }
 
     /// A tiered partition is compacted in the store: here, tombstones would go while their values stay there.
-    boolean isCompacted() {
+    public boolean isCompacted() {
         return partition.config().isCompacted()
                 && !partition.isOffline()
                 && !partition.mirror().isFrozen()
@@ -104,7 +111,7 @@ final class PartitionMaintenance {
     }
 
     /// How much of the log needs compaction, up to the last stable offset.
-    CompactionBacklog compactionBacklog(LogCleaner cleaner) {
+    public CompactionBacklog compactionBacklog(LogCleaner cleaner) {
         return cleaner.backlog(log, stableOffset());
     }
 
@@ -134,7 +141,7 @@ final class PartitionMaintenance {
     }
 
     /// Compacts the log. Completes with the outcome.
-    Promise<Outcome> compact(LogCleaner cleaner, LogCleaner.Limits limits, BatchCodecs codecs, Loop loop) {
+    public Promise<Outcome> compact(LogCleaner cleaner, LogCleaner.Limits limits, BatchCodecs codecs, Loop loop) {
         var promise = new Promise<Outcome>();
         var held = limits.withMaxPurgedEnd(maxPurgedEnd());
         boolean isStarted =
@@ -146,7 +153,7 @@ final class PartitionMaintenance {
     }
 
     /// Whether part of the log is due for verification, by schedule or because it is suspect.
-    boolean needsVerification(LogScrubber scrubber) {
+    public boolean needsVerification(LogScrubber scrubber) {
         if (partition.isOffline()) return false;
         try {
             if (isSuspect) scrubber.onReadFailure(log);
@@ -159,7 +166,7 @@ final class PartitionMaintenance {
     }
 
     /// Verifies the checksums of the log on disk, and quarantines what is corrupt. Completes with the outcome.
-    Promise<LogScrubber.Outcome> verify(LogScrubber scrubber, Loop loop) {
+    public Promise<LogScrubber.Outcome> verify(LogScrubber scrubber, Loop loop) {
         var promise = new Promise<LogScrubber.Outcome>();
         boolean isStarted = scrubber.scrub(log, loop, outcome -> {
             partition.publishSize();

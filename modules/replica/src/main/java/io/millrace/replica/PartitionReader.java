@@ -10,6 +10,8 @@ import io.millrace.log.read.LogSlice;
 import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PurgePoint;
+import io.millrace.replica.read.ReadContext;
+import io.millrace.replica.read.ReadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

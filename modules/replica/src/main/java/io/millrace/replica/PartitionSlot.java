@@ -6,6 +6,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard.LookupResult;
+import io.millrace.replica.config.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

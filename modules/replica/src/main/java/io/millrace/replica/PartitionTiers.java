@@ -11,6 +11,9 @@ import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.fetch.Follower;
+import io.millrace.replica.read.TimeResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -166,7 +169,7 @@ public final class PartitionTiers extends ReplicaTiers {
 
     /// Closes the partition, and opens it again with an empty log that begins where the store ends.
     void restartAtRemoteEnd() {
-        replication.restart(partition, new FollowerState.Action.SkipTo(remote().endOffset()));
+        replication.restart(partition, new Follower.Action.SkipTo(remote().endOffset()));
     }
 
     @Override

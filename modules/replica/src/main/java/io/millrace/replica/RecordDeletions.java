@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.log.Log;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.replica.waiting.OffsetWaiters;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

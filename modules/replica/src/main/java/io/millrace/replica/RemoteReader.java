@@ -6,6 +6,8 @@ import io.millrace.log.read.TimeLookup;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.replica.read.ReadResult;
+import io.millrace.replica.read.TimeResult;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,12 @@ import io.millrace.metadata.controller.LogPosition;
 import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendResult.Refused;
+import io.millrace.replica.fetch.Follower;
+import io.millrace.replica.leader.LeaderState;
+import io.millrace.replica.leader.PartitionLeadership;
+import io.millrace.replica.leader.ReplicaLagLimits;
+import io.millrace.replica.read.ReadContext;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchedPartition;
 import io.millrace.rpc.LeaderNotice;
@@ -107,7 +112,7 @@ final class ReplicaRole {
         if (partition.isOffline()) return;
         long fork = partition.mirror().pendingTruncation();
         if (fork >= 0 && partition.mirror().canTruncateTo(fork)) {
-            replication.restart(partition, new FollowerState.Action.Truncate(fork));
+            replication.restart(partition, new Follower.Action.Truncate(fork));
             return;
         }
         if (leadership.isLocalLeader() && partition.tiers().differsFromStore()) {
@@ -125,7 +130,7 @@ final class ReplicaRole {
                     new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node does not lead the partition any more"));
             if (leadership.state().hasLeader() && replication.mayFollow(partition)) {
                 followerState =
-                        new FollowerState(partition, log, leadership, purgeCheck, replication.truncationGuard());
+                        new FollowerState(partition, log, leadership, purgeCheck, replication);
             }
         }
         replication.onEpochStart(partition);
@@ -175,10 +180,10 @@ final class ReplicaRole {
     }
 
     /// Applies a leader's fetch response; its bytes are not needed any more when this returns.
-    FollowerState.Action onFetched(FetchedPartition fetched, int maxBytes) {
+    Follower.Action onFetched(FetchedPartition fetched, int maxBytes) {
         var follower = followerState;
         if (follower == null)
-            return new FollowerState.Action.Backoff("this node does not follow the partition any more");
+            return new Follower.Action.Backoff("this node does not follow the partition any more");
         try {
             var action = follower.applyFetched(fetched, maxBytes);
             log.write();
@@ -188,7 +193,7 @@ final class ReplicaRole {
             return action;
         } catch (IOException e) {
             partition.goOffline(e);
-            return new FollowerState.Action.Backoff("the partition's log failed");
+            return new Follower.Action.Backoff("the partition's log failed");
         }
     }
 

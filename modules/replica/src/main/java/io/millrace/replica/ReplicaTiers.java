@@ -9,6 +9,8 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.config.TopicTiering;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -13,6 +13,9 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.SharedHeap;
 import io.millrace.net.Loop;
+import io.millrace.replica.context.ShardContext;
+import io.millrace.replica.leader.LeadershipCheck;
+import io.millrace.replica.leader.PartitionLeadership;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,12 +149,12 @@ public final class Shard {
         return lifecycle.replication().servesWithoutQuorum(partition) ? context.nodeId() : partition.leader();
     }
 
-    /// See [Peers#clockSkew].
+    /// See `Peers.clockSkew`.
     public Optional<ClockSkew> clockSkew(int node) {
         return context.peers().clockSkew(node);
     }
 
-    /// See [Peers#isCutOff].
+    /// See `Peers.isCutOff`.
     public boolean isCutOff() {
         return context.peers().isCutOff();
     }

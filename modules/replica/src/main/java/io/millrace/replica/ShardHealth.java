@@ -1,7 +1,8 @@
 package io.millrace.replica;
 
 import io.millrace.model.LongestWaits;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendResult.Refused;
+import io.millrace.replica.context.Peers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

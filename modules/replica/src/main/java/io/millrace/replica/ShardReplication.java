@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
@@ -9,7 +10,16 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordSchemas;
 import io.millrace.net.Loop;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendOptions;
+import io.millrace.replica.append.AppendResult.Refused;
+import io.millrace.replica.context.ShardContext;
+import io.millrace.replica.fetch.Follower;
+import io.millrace.replica.fetch.ReplicaFetchers;
+import io.millrace.replica.leader.RemoteLogUpdater;
+import io.millrace.replica.leader.UnopenedReplicas;
+import io.millrace.replica.validation.BatchCodecs;
+import io.millrace.replica.validation.RecordValidator;
+import io.millrace.replica.validation.ValidationQueue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// shard's loop.
 ///
 /// Partitions with a single replica cost nothing here once they are confirmed ([PartitionState#isUnconfirmed]).
-final class ShardReplication {
+final class ShardReplication implements ValidationQueue.Threads {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardReplication.class);
 
@@ -52,7 +62,7 @@ final class ShardReplication {
     private final LeaderNotices notices;
     private final ShardHealth health;
     private final RemoteLogUpdater remoteLogs;
-    private final BiConsumer<Partition, FollowerState.Action> truncator;
+    private final BiConsumer<Partition, Follower.Action> truncator;
     private final Supplier<Shards> shards;
     private final ReplicaFetchers fetchers;
     private final CorruptReplicas corruptReplicas;
@@ -84,7 +94,7 @@ final class ShardReplication {
             ShardContext context,
             Supplier<ClusterImage> image,
             Supplier<Shards> shards,
-            BiConsumer<Partition, FollowerState.Action> truncator,
+            BiConsumer<Partition, Follower.Action> truncator,
             Consumer<Partition> reopener) {
         this.loop = loop;
         this.context = context;
@@ -97,7 +107,7 @@ final class ShardReplication {
         this.remoteLogs = new RemoteLogUpdater(context, loop, image);
         this.truncator = truncator;
         this.fetchers = new ReplicaFetchers(
-                loop, context, truncator, image, () -> shards.get().catchUpThrottle());
+                loop, context, image, () -> shards.get().catchUpThrottle());
         this.corruptReplicas = new CorruptReplicas(context, loop);
         this.truncationGuard = new TruncationGuard(context, loop, image);
         this.unopenedReplicas = new UnopenedReplicas(context, loop, image);
@@ -121,6 +131,10 @@ final class ShardReplication {
         return truncationGuard;
     }
 
+    LogDirectory directoryOf(Log log) {
+        return context.logDirectories().of(log);
+    }
+
     RemoteLogUpdater remoteLogs() {
         return remoteLogs;
     }
@@ -132,7 +146,7 @@ final class ShardReplication {
     }
 
     /// Closes a partition, truncates or clears its log, and opens it again.
-    void restart(Partition partition, FollowerState.Action action) {
+    void restart(Partition partition, Follower.Action action) {
         truncator.accept(partition, action);
     }
 
@@ -170,7 +184,8 @@ final class ShardReplication {
 
     /// Runs `work`, which does not wait for the disk, on a file thread, and passes its result to `whenDone` on
     /// this loop. If too many tasks wait for file threads, `work` runs here, in the next iteration.
-    <T> void callOnFileThread(Supplier<T> work, Consumer<T> whenDone) {
+    @Override
+    public <T> void callOnFileThread(Supplier<T> work, Consumer<T> whenDone) {
         boolean isStarted = runBlocking(() -> {
             var result = work.get();
             executeOnLoop(() -> whenDone.accept(result));
@@ -179,7 +194,8 @@ final class ShardReplication {
     }
 
     /// The same on a thread that may wait for the schemas of records.
-    <T> void callWithSchemas(Supplier<T> work, Consumer<T> whenDone) {
+    @Override
+    public <T> void callWithSchemas(Supplier<T> work, Consumer<T> whenDone) {
         schemas.execute(() -> {
             var result = work.get();
             executeOnLoop(() -> whenDone.accept(result));
@@ -344,7 +360,7 @@ final class ShardReplication {
         return false;
     }
 
-    /// Whether this node is [cut off][Peers#isCutOff], and another node may lead this partition.
+    /// Whether this node is [cut off][io.millrace.replica.context.Peers#isCutOff], and another node may lead this partition.
     boolean isCutOff(PartitionState partition) {
         return context.peers().isCutOff() && partition.replicas().size() > 1;
     }

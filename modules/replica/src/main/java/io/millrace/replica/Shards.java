@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.replica.fetch.CatchUpThrottle;
 import io.millrace.rpc.BrokerClient;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.net.Loop;
+import io.millrace.replica.context.ShardContext;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

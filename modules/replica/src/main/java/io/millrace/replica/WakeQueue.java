@@ -5,6 +5,7 @@ import io.millrace.model.PartitionMemory;
 import io.millrace.model.metrics.SharedHeap;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard.LookupResult;
+import io.millrace.replica.context.ShardContext;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

@@ -1,7 +1,7 @@
 /// # replica: the partition replicas of this node
 ///
 /// Applies Kafka's replication rules to the logs of this node: who may append, what is committed, which requests
-/// wait for that. The package `host` runs state machines on partitions.
+/// wait for that.
 ///
 /// - **Responsible for** leading and following partitions, the high watermark, the ISR, retention, compaction and
 ///   verification schedules.
@@ -9,24 +9,33 @@
 /// - **Used by** `request`, `queue` and `broker` (data), and `node` (metadata images, start, stop).
 /// - **Thread** a shard and its partitions belong to one event loop; only [Shards] may be used from any thread.
 ///
-/// Read [Partition] first, then [Shard]. The types by topic:
+/// Read [Partition] first, then [Shard]. This package has the classes that share the state of a partition or of a
+/// shard, which is not public:
 ///
-/// - One partition: [Partition], [PartitionAppender], [AppendOptions], [PartitionTransactions], [PartitionReader],
-///   [PartitionMaintenance], [PartitionMetrics]
+/// - One partition: [Partition], [PartitionAppender], [PartitionTransactions], [PartitionReader],
+///   [PartitionMaintenance], [PartitionMetrics], [CommitProgress], [RecordDeletions], [ConsumedRecords]
 /// - Features that take part in appends: [PartitionExtension], which `replica.view` and `queue.delay` implement
-/// - The partitions of one event loop: [Shard], [Shards], [PerShard], [LocalPartitions], [PartitionSlot],
-///   [ReplicaState], [Removal],
-///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicaDeletion], [DirectoryMoves]
-/// - Partitions without traffic: [Replica], [DormantReplica], [Dormancy], [PartitionUsage], [WakeSchedule],
-///   [LogSearch], [LeaderNotices], [NoticeHandler]
-/// - Leading: [ReplicaRole], [PartitionLeadership], [LeaderState], [ReplicaProgress], [IsrUpdater]
-/// - Following: [FollowerState], [ReplicaFetchers], [ReplicaFetcher], [PushReceiver],
-///   [CatchUpThrottle], [FetchedBacklog],
-///   [CorruptReplicas], [UnopenedReplicas]
-/// - Committed records, and waiting requests: [CommitProgress], [HighWatermark], [OffsetWaiters], [FetchWaiters],
-///   [RecordDeletions], [ConsumedRecords]
+/// - Leading and following: [ReplicaRole], [IsrUpdater], [FollowerState], [TruncationGuard], [CorruptReplicas]
 /// - Copying compacted logs: [PurgeCheck], [PurgeHolds]
-/// - Background work: [CompactionScheduler], [ScrubScheduler]
+/// - The partitions of one event loop: [Shard], [Shards], [PerShard], [ShardReplication], [LocalPartitions]
+/// - The life of a replica: [ReplicaState], [PartitionLifecycle], [PartitionSlot], [Removal],
+///   [MovedReplicaDeletion], [DirectoryMoves]
+/// - Partitions without traffic: [Replica], [DormantReplica], [Dormancy], [PartitionUsage], [WakeSchedule],
+///   [WakeQueue], [LogSearch], [LeaderNotices], [NoticeHandler]
+///
+/// What has a job and a state of its own is a package:
+///
+/// | Package | Job |
+/// |---|---|
+/// | `append`, `read` | the options and results of appends and reads |
+/// | `validation` | checks batches before they are appended |
+/// | `waiting` | the high watermark, and the requests that wait for it |
+/// | `leader` | the progress of followers, and decisions about the ISR |
+/// | `fetch` | the connections over which followers get records |
+/// | `maintenance` | schedules compaction and verification |
+/// | `config`, `context` | the settings of a topic; what the shards of a node share |
+/// | `view` | reads a partition through a filter |
+/// | `host` | runs state machines on partitions |
 ///
 /// ## Going dormant and waking
 ///

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.maintenance.CompactionScheduler;
+import io.millrace.replica.read.ReadResult;
 import io.millrace.wire.KafkaBatchFilter;
 import io.millrace.wire.KafkaRecordReader;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.replica.read.ReadResult;
 import io.millrace.rpc.FetchedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -9,6 +9,8 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.model.Promise;
+import io.millrace.replica.append.AppendResult;
+import io.millrace.replica.context.Peers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
-import io.millrace.replica.AppendResult.Appended;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendResult;
+import io.millrace.replica.append.AppendResult.Appended;
+import io.millrace.replica.append.AppendResult.Refused;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;

@@ -14,6 +14,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.read.ReadContext;
 import io.millrace.wire.KafkaBatchFilter;
 import io.millrace.wire.KafkaRecordReader;
 import java.io.IOException;

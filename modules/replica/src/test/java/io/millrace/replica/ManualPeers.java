@@ -12,6 +12,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.replica.context.Peers;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchPosition;
@@ -42,7 +43,7 @@ final class ManualPeers implements Peers {
     /// The last report, by follower.
     Map<Integer, List<Long>> commitWaitsMs = Map.of();
 
-    /// The state of the partition at the controller. If set, a [LeadershipCheck] gets it at once.
+    /// The state of the partition at the controller. If set, a `LeadershipCheck` gets it at once.
     @Nullable
     PartitionState currentState;
 

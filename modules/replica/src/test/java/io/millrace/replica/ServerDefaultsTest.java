@@ -7,6 +7,8 @@ import io.millrace.config.ConfigValues;
 import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.log.LogCleaner;
+import io.millrace.replica.config.TopicConfig;
+import io.millrace.replica.maintenance.CleanerConfig;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -18,6 +18,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.replica.Shard.LookupResult;
+import io.millrace.replica.config.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.millrace.request;
 
 import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Promise;
-import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
-import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
+import io.millrace.replica.read.LoadOutcome;
+import io.millrace.replica.read.ReadResult;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;

@@ -2,8 +2,8 @@ package io.millrace.request;
 
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
-import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.replica.context.ShardContext;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

@@ -7,7 +7,7 @@ import io.millrace.model.record.RecordReader;
 import io.millrace.replica.Partition;
 import io.millrace.replica.RemoteReader;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
-import io.millrace.replica.Peers;
+import io.millrace.replica.context.Peers;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.LeaderEndpoint;
 import java.util.Set;

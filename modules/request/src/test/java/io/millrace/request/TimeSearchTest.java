@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

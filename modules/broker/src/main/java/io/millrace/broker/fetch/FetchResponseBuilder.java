@@ -2,7 +2,7 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.disk.FileSlice;
-import io.millrace.replica.ReadResult;
+import io.millrace.replica.read.ReadResult;
 import io.millrace.replica.view.FilteredRead;
 import io.millrace.request.LeaderHints;
 import io.millrace.request.PartitionLookup;

@@ -6,7 +6,7 @@ import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ColdReads;
 import io.millrace.request.ConnectionState;

@@ -4,7 +4,7 @@ import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.access.Operation;
-import io.millrace.replica.ReadResult;
+import io.millrace.replica.read.ReadResult;
 import io.millrace.request.Access;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;

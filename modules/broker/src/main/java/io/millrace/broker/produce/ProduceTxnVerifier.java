@@ -2,7 +2,7 @@ package io.millrace.broker.produce;
 
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TransactionVerifier;
+import io.millrace.replica.append.TransactionVerifier;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.request.coordinator.TxnCoordinatorClient.VerificationRequest;
 import org.apache.kafka.common.Uuid;

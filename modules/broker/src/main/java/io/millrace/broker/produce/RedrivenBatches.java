@@ -5,7 +5,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.rights.RedriveRights;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendResult.Refused;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;

@@ -12,7 +12,7 @@ import io.millrace.model.Split;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.Cancellations;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.AppendResult;
+import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.PrivateTag;

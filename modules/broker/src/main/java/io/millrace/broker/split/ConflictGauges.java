@@ -2,7 +2,7 @@ package io.millrace.broker.split;
 
 import io.millrace.model.activity.KeyReport;
 import io.millrace.replica.Shard;
-import io.millrace.replica.ShardContext;
+import io.millrace.replica.context.ShardContext;
 import io.millrace.wire.Partitioner;
 import java.time.Duration;
 import java.util.Collections;

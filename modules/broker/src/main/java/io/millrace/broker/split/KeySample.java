@@ -7,7 +7,7 @@ import io.millrace.model.record.BatchDecompressor;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordScanner;
-import io.millrace.replica.AppendResult;
+import io.millrace.replica.append.AppendResult;
 import io.millrace.wire.Partitioner;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.broker.txn;
 
 import io.millrace.model.Promise;
-import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.append.TransactionEnd;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;

@@ -14,7 +14,7 @@ import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.AppendResult;
+import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.SessionLimits;

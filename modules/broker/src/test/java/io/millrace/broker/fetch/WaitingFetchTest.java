@@ -14,7 +14,7 @@ import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
-import io.millrace.replica.ReadResult;
+import io.millrace.replica.read.ReadResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.TestConnection;

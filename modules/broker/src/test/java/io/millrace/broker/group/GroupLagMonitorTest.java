@@ -25,7 +25,7 @@ import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.RemoteReader;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import io.millrace.request.RecordedMetrics;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
-import io.millrace.replica.AppendOptions;
+import io.millrace.replica.append.AppendOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,7 @@
 package io.millrace.link.mirror;
 
+import io.millrace.model.ByteRateLimiter;
 import io.millrace.model.metrics.Metrics;
-import io.millrace.replica.ByteRateLimiter;
 
 /// Counts and limits the bytes of one link on this node. Any thread.
 public final class LinkTraffic {

@@ -8,7 +8,7 @@ import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.Quorum;
-import io.millrace.replica.Peers;
+import io.millrace.replica.context.Peers;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.LeaderEndpoint;
 import io.millrace.rpc.RemoteBrokerClient;

@@ -1,6 +1,6 @@
 package io.millrace.queue.delay;
 
-import io.millrace.replica.WithheldRecords;
+import io.millrace.replica.append.WithheldRecords;
 import java.util.concurrent.Semaphore;
 
 /// Limits the heap for delayed records that were taken out of their batches and are not stored yet. Belongs to the

@@ -14,7 +14,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.append.TransactionEnd;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.coordinator.BrokerClients;

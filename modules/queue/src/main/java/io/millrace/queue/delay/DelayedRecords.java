@@ -5,7 +5,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.append.TransactionEnd;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

@@ -2,10 +2,10 @@ package io.millrace.queue.delivery;
 
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
-import io.millrace.replica.LoadOutcome;
-import io.millrace.replica.ReadContext;
-import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
+import io.millrace.replica.read.LoadOutcome;
+import io.millrace.replica.read.ReadContext;
+import io.millrace.replica.read.ReadResult;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Reads batches of a partition for a share group. What is not in memory is loaded by a file thread, if possible before

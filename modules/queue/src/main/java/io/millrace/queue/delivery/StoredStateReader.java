@@ -7,7 +7,7 @@ import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore.ReadResult;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import io.millrace.request.TimeSearch;
 import java.time.Duration;
 import org.apache.kafka.common.errors.RetriableException;

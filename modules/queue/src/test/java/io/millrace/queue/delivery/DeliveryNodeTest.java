@@ -15,7 +15,7 @@ import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
-import io.millrace.replica.AppendResult;
+import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordedMetrics;

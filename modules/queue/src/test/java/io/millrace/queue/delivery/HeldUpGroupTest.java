@@ -21,7 +21,7 @@ import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
-import io.millrace.replica.CompactionScheduler;
+import io.millrace.replica.maintenance.CompactionScheduler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -16,7 +16,7 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
-import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.append.TransactionEnd;
 import io.millrace.request.ShardFixture;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.millrace.request.coordinator;
 
 import io.millrace.model.Promise;
 import io.millrace.replica.PerShard;
-import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.replica.context.ShardContext;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.time.Duration;

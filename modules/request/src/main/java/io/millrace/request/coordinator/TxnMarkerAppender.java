@@ -3,7 +3,7 @@ package io.millrace.request.coordinator;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
-import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.append.TransactionEnd;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Appends the marker that ends a transaction to a partition. If the partition has a coordinator, its state

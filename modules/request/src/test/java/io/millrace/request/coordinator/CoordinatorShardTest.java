@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.ReadContext;
-import io.millrace.replica.ReadResult;
+import io.millrace.replica.read.ReadContext;
+import io.millrace.replica.read.ReadResult;
 import io.millrace.request.ShardFixture;
 import io.millrace.request.WordCountCoordinator;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.millrace.model.RetryDelay;
 import io.millrace.model.Task;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
-import io.millrace.replica.ShardContext;
+import io.millrace.replica.context.ShardContext;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;

@@ -1,8 +1,8 @@
 package io.millrace.tiering.access;
 
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.model.ByteRateLimiter;
 import io.millrace.model.Clock;
-import io.millrace.replica.ByteRateLimiter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 

@@ -12,7 +12,7 @@ import io.millrace.model.record.BatchCompressor;
 import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordReader.MalformedRecords;
-import io.millrace.replica.TopicConfig;
+import io.millrace.replica.config.TopicConfig;
 import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.delay.OwedRecords;
 import io.millrace.wire.KafkaBatchCompressor;

@@ -2,13 +2,13 @@ package io.millrace.tiering.lead;
 
 import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.ByteRateLimiter;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
-import io.millrace.replica.ByteRateLimiter;
 import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;

@@ -1,11 +1,11 @@
 package io.millrace.tiering.read;
 
+import io.millrace.model.ByteRateLimiter;
 import io.millrace.model.Failure;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
 import io.millrace.model.record.RecordReader.MalformedRecords;
-import io.millrace.replica.ByteRateLimiter;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;

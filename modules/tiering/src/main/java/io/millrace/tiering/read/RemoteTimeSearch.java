@@ -9,7 +9,7 @@ import io.millrace.model.Task;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.RemoteReader;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import io.millrace.tiering.format.ChunkContent;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Page;

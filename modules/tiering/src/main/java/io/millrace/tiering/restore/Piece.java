@@ -4,7 +4,7 @@ import io.millrace.log.index.AbortedTransaction;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
-import io.millrace.replica.BatchCodecs;
+import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.tiering.format.ChunkContent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

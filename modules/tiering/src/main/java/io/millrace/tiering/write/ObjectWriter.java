@@ -1,9 +1,9 @@
 package io.millrace.tiering.write;
 
+import io.millrace.model.ByteRateLimiter;
 import io.millrace.model.Failure;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
-import io.millrace.replica.ByteRateLimiter;
 import io.millrace.store.ObjectBody;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.TransferPace;

@@ -2,7 +2,7 @@ package io.millrace.sim.scenario;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.disk.TransientDiskException;
-import io.millrace.replica.ReadContext;
+import io.millrace.replica.read.ReadContext;
 import io.millrace.sim.InvariantViolation;
 import java.io.IOException;
 import java.util.ArrayList;

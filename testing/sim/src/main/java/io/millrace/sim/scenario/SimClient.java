@@ -1,8 +1,8 @@
 package io.millrace.sim.scenario;
 
-import io.millrace.replica.AppendResult;
-import io.millrace.replica.AppendResult.Appended;
-import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.append.AppendResult;
+import io.millrace.replica.append.AppendResult.Appended;
+import io.millrace.replica.append.AppendResult.Refused;
 import io.millrace.sim.scenario.SimProducer.SentBatch;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;

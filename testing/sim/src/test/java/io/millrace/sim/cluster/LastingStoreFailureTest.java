@@ -9,7 +9,7 @@ import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
-import io.millrace.replica.TimeResult;
+import io.millrace.replica.read.TimeResult;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.access.ObjectKeys;

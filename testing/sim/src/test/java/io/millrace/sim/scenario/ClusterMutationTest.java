@@ -58,31 +58,31 @@ class ClusterMutationTest {
                 new Mutation(
                         "do not fetch again when a subscription ends",
                         "L3 L4",
-                        "replica.PushReceiver",
+                        "replica.fetch.PushReceiver",
                         "unsubscribe",
                         new RemoveCall("onUnsubscribed")),
                 new Mutation(
                         "ignore followers in the high watermark",
                         "R9 R2 R1 R7",
-                        "replica.ReplicaProgress",
+                        "replica.leader.ReplicaProgress",
                         "isRequiredForCommit",
                         new ReturnValue(false)),
                 new Mutation(
                         "commit with fewer than min.insync.replicas",
                         "R2 R9",
-                        "replica.PartitionLeadership",
+                        "replica.leader.PartitionLeadership",
                         "hasEnoughInSync",
                         new ReturnValue(true)),
                 new Mutation(
                         "accept fetch offsets of another leader epoch",
                         "R8 L4 R9 R2",
-                        "replica.PartitionLeadership",
+                        "replica.leader.PartitionLeadership",
                         "isOfEpoch",
                         new ReturnValue(true)),
                 new Mutation(
                         "lead partitions without being their leader",
                         "R8",
-                        "replica.PartitionLeadership",
+                        "replica.leader.PartitionLeadership",
                         "isLocalLeader",
                         new ReturnValue(true)),
                 new Mutation(
@@ -112,7 +112,7 @@ class ClusterMutationTest {
                 new Mutation(
                         "add a replica to the ISR that has not caught up",
                         "R9 R2",
-                        "replica.LeaderState",
+                        "replica.leader.LeaderState",
                         "hasCaughtUp",
                         new ReturnValue(true)),
                 new Mutation(
@@ -150,13 +150,13 @@ class ClusterMutationTest {
                 new Mutation(
                         "acknowledge acks=all when only the leader has the records",
                         "R1 R3 R2",
-                        "replica.HighWatermark",
+                        "replica.waiting.HighWatermark",
                         "whenDurable",
                         new SetParameter(1, 1)),
                 new Mutation(
                         "assume that a follower has all records",
                         "R9 R2",
-                        "replica.LeaderState",
+                        "replica.leader.LeaderState",
                         "onDurable",
                         new SetParameter(2, Long.MAX_VALUE)),
                 new Mutation(

@@ -248,37 +248,37 @@ class MutationTest {
                 new Mutation(
                         "assume that a follower has all records",
                         "R2 R9",
-                        "replica.LeaderState",
+                        "replica.leader.LeaderState",
                         "onDurable",
                         new SetParameter(2, Long.MAX_VALUE)),
                 new Mutation(
                         "ignore followers in the high watermark",
                         "R1 R9",
-                        "replica.ReplicaProgress",
+                        "replica.leader.ReplicaProgress",
                         "isRequiredForCommit",
                         new ReturnValue(false)),
                 new Mutation(
                         "ignore replicas with a pending ISR change in the high watermark",
                         "R9 R2 R1",
-                        "replica.ReplicaProgress",
+                        "replica.leader.ReplicaProgress",
                         "onAdditionRequested",
                         new EmptyBody()),
                 new Mutation(
                         "commit with fewer than min.insync.replicas",
                         "R5 R9",
-                        "replica.PartitionLeadership",
+                        "replica.leader.PartitionLeadership",
                         "hasEnoughInSync",
                         new ReturnValue(true)),
                 new Mutation(
                         "accept fetch offsets of another leader epoch",
                         "R8 L3",
-                        "replica.PartitionLeadership",
+                        "replica.leader.PartitionLeadership",
                         "isOfEpoch",
                         new ReturnValue(true)),
                 new Mutation(
                         "resume the leadership of a previous process",
                         "R8 R3",
-                        "replica.PartitionLeadership",
+                        "replica.leader.PartitionLeadership",
                         "isOfEarlierIncarnation",
                         new ReturnValue(false)),
                 new Mutation(

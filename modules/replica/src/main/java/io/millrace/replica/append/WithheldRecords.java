@@ -1,0 +1,25 @@
+package io.millrace.replica.append;
+
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The records that were taken out of a batch; see `PartitionExtension.withhold`.
+///
+/// @param records    in order; if they are `compressed`, each tells only its offset and whether it cancels
+/// @param compressed their contents, if those are too large to stay in memory while the batch waits; else null
+public record WithheldRecords(
+        List<LogRecord> records, @Nullable Compressed compressed) {
+
+    public static final WithheldRecords NONE = new WithheldRecords(List.of(), null);
+
+    /// @param batch  a copy of the producer's batch
+    /// @param unpack takes the whole records out of the copy. That is too slow for an event loop
+    public record Compressed(RecordBatch batch, Supplier<List<LogRecord>> unpack) {}
+
+    public boolean isEmpty() {
+        return records.isEmpty();
+    }
+}

@@ -1,0 +1,5 @@
+/// # replica.append: tests
+@NullMarked
+package io.millrace.replica.append;
+
+import org.jspecify.annotations.NullMarked;

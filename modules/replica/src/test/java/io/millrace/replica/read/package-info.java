@@ -1,0 +1,5 @@
+/// # replica.read: tests
+@NullMarked
+package io.millrace.replica.read;
+
+import org.jspecify.annotations.NullMarked;
