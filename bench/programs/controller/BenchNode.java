@@ -13,7 +13,7 @@ import io.millrace.net.FrameHandler;
 import io.millrace.net.Listener;
 import io.millrace.net.NetLimits;
 import io.millrace.net.OutboundFrame;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;

@@ -320,7 +320,7 @@ final class ModuleRules {
             "io/millrace/link/bridge/runtime/*",
             "io/millrace/link/connection/iam/*",
             "io/millrace/quorum/ratis/Ratis*",
-            "io/millrace/quorum/PeerAddressFile",
+            "io/millrace/quorum/peer/PeerAddressFile",
             "io/millrace/log/directory/LogDirDependencies",
             "io/millrace/node/NodeStartup",
             "io/millrace/node/NodeServer",

@@ -24,7 +24,7 @@ import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
 import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
-import io.millrace.rpc.DurableOffset;
+import io.millrace.rpc.replication.DurableOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

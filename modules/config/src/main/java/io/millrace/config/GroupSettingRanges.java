@@ -97,10 +97,10 @@ public final class GroupSettingRanges {
     ///
     /// @param session  the server's setting, which applies to groups without one
     /// @param interval likewise
-    record Heartbeats(ConfigKey<Integer> session, ConfigKey<Integer> interval) {
+    public record Heartbeats(ConfigKey<Integer> session, ConfigKey<Integer> interval) {
 
         /// Whether the members of a group with these settings stay in it.
-        boolean areConsistent(Map<String, String> settings, ConfigValues server) {
+        public boolean areConsistent(Map<String, String> settings, ConfigValues server) {
             return value(settings, sessionSetting(), server.get(session))
                     > value(settings, intervalSetting(), server.get(interval));
         }
@@ -122,7 +122,7 @@ public final class GroupSettingRanges {
     /// What the name of a server's setting has in front of the group's.
     private static final String SERVER_PREFIX = "group.";
 
-    static final List<Heartbeats> HEARTBEATS = List.of(
+    public static final List<Heartbeats> HEARTBEATS = List.of(
             new Heartbeats(CoordinatorSettings.CONSUMERS_SESSION_MS, CoordinatorSettings.CONSUMERS_HEARTBEAT_MS),
             new Heartbeats(ShareGroupSettings.SESSION_MS, ShareGroupSettings.HEARTBEAT_MS),
             new Heartbeats(StreamsGroupSettings.SESSION_MS, StreamsGroupSettings.HEARTBEAT_MS));

@@ -9,7 +9,7 @@ import java.util.Optional;
 ///
 /// A configuration file for an older Kafka may still contain them. They are rejected like unknown names, with a
 /// hint what to do.
-final class RemovedKafkaSettings {
+public final class RemovedKafkaSettings {
 
     private static final String REMOVE = "removed in Kafka 4; remove it";
 
@@ -38,7 +38,7 @@ final class RemovedKafkaSettings {
     private RemovedKafkaSettings() {}
 
     /// The hint for `name`, without a subject; nothing when Kafka never had the setting, or still has it.
-    static Optional<String> hintFor(String name) {
+    public static Optional<String> hintFor(String name) {
         var prefixed = PREFIXES.entrySet().stream()
                 .filter(prefix -> name.startsWith(prefix.getKey()))
                 .map(Map.Entry::getValue)

@@ -3,7 +3,7 @@
 /// - Definitions: [ConfigKey] is one setting; [ServerSettings], [CoordinatorSettings], [TopicDefaults],
 ///   [TopicSettings], [GroupSettings] and [ClientMetricsSettings] list them, mostly under Kafka's names
 /// - Lookup by name: [SettingRegistry] has these and all other names of Kafka
-/// - Startup: [StartupConfigReader] parses and validates files and flags to a [StartupConfig]
+/// - Startup: the package `startup` parses and validates files and flags
 /// - Values: [ConfigValues] has values in layers; [LayeredServerConfig] merges the startup configuration with
 ///   dynamic settings, for DescribeConfigs too
 /// - Addresses: [Listeners], [HostPort]
@@ -13,7 +13,7 @@
 /// - **Responsible for** names, types, ranges, defaults, the syntax of property files and addresses.
 /// - **Not responsible for** reading files or the metadata log; resolving or binding addresses.
 /// - **Used by** every module that has settings.
-/// - **Thread** all values are immutable; a [StartupConfigReader] belongs to one thread.
+/// - **Thread** any thread; all values are immutable.
 @NullMarked
 package io.millrace.config;
 

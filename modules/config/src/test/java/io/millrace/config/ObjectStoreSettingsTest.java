@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.startup.StartupConfig;
+import io.millrace.config.startup.StartupConfigReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The file system operations that logs need. [LocalDisk] is the production implementation; tests and the
+/// The file system operations that logs need. `LocalDisk` is the production implementation; tests and the
 /// simulator replace it to inject faults.
 ///
 /// Every method may block and may be called from any thread. A missing file causes a

@@ -4,7 +4,7 @@ import io.millrace.model.system.CompletionLoop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the blocking file I/O of a log directory, off the event loops. [FileIoThreads] is the production
+/// Runs the blocking file I/O of a log directory, off the event loops. `FileIoThreads` is the production
 /// implementation; tests and the simulator replace it.
 public interface FileIoExecutor extends AutoCloseable {
 
@@ -52,8 +52,8 @@ public interface FileIoExecutor extends AutoCloseable {
     ///         closed
     void run(Runnable task);
 
-    /// Like [#run], for tasks that mostly wait for syncs. They may get threads of their own, because a few such waits
-    /// can overlap.
+    /// Like [#run], for tasks that mostly wait for syncs. They may get threads of their own, because a few such
+    /// waits can overlap.
     default void runBlocking(Runnable task) {
         run(task);
     }

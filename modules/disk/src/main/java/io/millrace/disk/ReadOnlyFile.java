@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
 /// A [DiskFile] that supports reading only.
-abstract class ReadOnlyFile implements DiskFile {
+public abstract class ReadOnlyFile implements DiskFile {
 
     @Override
     public final void append(ByteBuffer[] buffers, int count) {

@@ -11,15 +11,14 @@
 ///
 /// Types by topic:
 ///
-/// - Files: [Disk], [LocalDisk], [DiskFile], [DirectFile], [AtomicTextFile], [CheckpointFile],
-///   [ChecksummedCheckpointFile], [RedundantFile], [EditableFile], [GradualDeletion].
-/// - System calls without a Java API: [CLibrary], [ParallelSync], [LinuxPageCache], [UnlinkedFile], [SystemCalls],
-///   [SyncQueue], [KernelSync], [Sendfile].
+/// - Files: [Disk], [DiskFile], [AtomicTextFile], [CheckpointFile], [ChecksummedCheckpointFile], [RedundantFile],
+///   [EditableFile].
 /// - Sending and caching: [PinnedFile], [FileSlice], [OpenFileLimit], [OpenFileCache], [PageCacheResidency].
 /// - Failures and limits: [LogDirHealth], [SyncMonitoringDisk], [BadSectorTolerantFile], [DiskSpace].
-/// - Threads and time: [FileIoExecutor], [FileIoThreads], [DiskPace], [UptimeClock].
+/// - Threads and time: [FileIoExecutor], [DiskPace], [UptimeClock].
 ///
-/// Read [Disk] first, then [LocalDisk]; [LogDirHealth] and [DiskSpace] say what a failure means.
+/// Read [Disk] first; [LogDirHealth] and [DiskSpace] say what a failure means. The package `local` implements
+/// [Disk] and [FileIoExecutor] on the operating system.
 ///
 /// ## Threads
 ///

@@ -2,6 +2,7 @@ package io.millrace.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.model.system.Errno;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Errors are recognized whatever the C library calls them, as musl and other languages have other texts. Needs `cc`.
+/// Errors are recognized whatever the C library calls them, as musl and other languages have other texts. Needs
+/// `cc`.
 @Tag("full")
 class ErrorTextsTest {
 

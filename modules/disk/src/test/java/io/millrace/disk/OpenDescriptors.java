@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Objects;
 
 /// Finds the descriptors of one test among those of the whole process.
-final class OpenDescriptors {
+public final class OpenDescriptors {
 
     private OpenDescriptors() {}
 
     /// The descriptors of files below `dir`, including deleted files.
-    static List<File> below(Path dir) {
+    public static List<File> below(Path dir) {
         var held = new ArrayList<File>();
         for (var descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
             try {

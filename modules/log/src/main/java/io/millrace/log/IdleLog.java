@@ -1,7 +1,7 @@
 package io.millrace.log;
 
-import io.millrace.logdir.BatchedSyncs;
 import io.millrace.logdir.LogSummary;
+import io.millrace.logdir.commit.BatchedSyncs;
 import io.millrace.model.OffsetRange;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;

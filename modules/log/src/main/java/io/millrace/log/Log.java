@@ -7,9 +7,9 @@ import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.segment.DeferredFileDeletion;
 import io.millrace.logdir.Durability;
-import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.logdir.PartitionName;
+import io.millrace.logdir.commit.GroupCommit;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.SegmentAge;
 import io.millrace.model.record.RecordBatch;
@@ -302,8 +302,8 @@ public final class Log {
         truncation.truncateFullyAndStartAt(newStartOffset, producerSnapshot);
     }
 
-    /// Deletes all records, and continues with an empty log at [#firstStoredOffset] in which no transaction is open.
-    /// Waits for the disk.
+    /// Deletes all records, and continues with an empty log at [#firstStoredOffset] in which no transaction is
+    /// open. Waits for the disk.
     public void startAnew() throws IOException {
         truncation.startAnew();
     }

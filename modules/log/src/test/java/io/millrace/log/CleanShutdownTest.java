@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskFullException;
-import io.millrace.disk.FileIoThreads;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
+import io.millrace.disk.local.FileIoThreads;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.LogFileNames;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.logdir.Durability;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.OffsetCheckpoints;
-import io.millrace.logdir.WriteAheadLog;
+import io.millrace.logdir.commit.WriteAheadLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

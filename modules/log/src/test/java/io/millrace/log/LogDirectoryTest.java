@@ -12,8 +12,8 @@ import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskFullException;
 import io.millrace.disk.ForwardingDisk;
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.ManualFileIoExecutor;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectory;
@@ -378,7 +378,8 @@ class LogDirectoryTest {
         assertInstanceOf(LogOpenResult.Failed.class, outcome.get());
     }
 
-    /// A power failure may undo the rename. A directory without its topic id would block the next topic of its name.
+    /// A power failure may undo the rename. A directory without its topic id would block the next topic of its
+    /// name.
     @Test
     void theFilesOfADeletedPartitionStayUntilItsRenameIsDurable() throws IOException {
         var renamed = new ArrayList<Path>();

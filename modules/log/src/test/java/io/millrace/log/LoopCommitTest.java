@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.disk.PendingSync;
-import io.millrace.logdir.GroupCommitConfig;
+import io.millrace.logdir.commit.GroupCommitConfig;
 import io.millrace.model.system.CompletionLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;

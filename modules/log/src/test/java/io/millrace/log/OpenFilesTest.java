@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.disk.FileSlice;
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.ManualFileIoExecutor;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectory;

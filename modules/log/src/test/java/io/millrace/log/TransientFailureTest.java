@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.directory.LogOpenResult;
-import io.millrace.logdir.GroupCommitConfig;
+import io.millrace.logdir.commit.GroupCommitConfig;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -45,13 +45,13 @@ public final class CommitPriority {
     }
 
     /// Call this before a commit.
-    void onCommitStart(long nowNs) {
+    public void onCommitStart(long nowNs) {
         lastStartNs = nowNs;
         isCommitting = true;
     }
 
     /// Call this after a commit, also after a failed one.
-    void onCommitEnd() {
+    public void onCommitEnd() {
         isCommitting = false;
         commits.arrive();
     }

@@ -3,8 +3,8 @@ package io.millrace.logdir;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Counts the commits of a log directory that take much longer than its disk needs. One commit at a time writes; any
-/// thread reads.
+/// Counts the commits of a log directory that take much longer than its disk needs. One commit at a time writes;
+/// any thread reads.
 public final class SlowCommits {
 
     /// A commit is slow if it takes this much longer than [#TOLERATED_FACTOR] times a quick commit.
@@ -18,7 +18,7 @@ public final class SlowCommits {
     private final AtomicLong count = new AtomicLong();
     private double quickNs;
 
-    void onCommit(long durationNs) {
+    public void onCommit(long durationNs) {
         if (quickNs < 1) quickNs = (double) durationNs;
         if (durationNs > TOLERATED_NS + TOLERATED_FACTOR * quickNs) count.incrementAndGet();
         quickNs *= durationNs > quickNs ? STEP_UP : STEP_DOWN;

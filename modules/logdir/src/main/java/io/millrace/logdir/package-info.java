@@ -13,16 +13,12 @@
 ///
 /// Types by topic:
 ///
-/// - Group commit: [GroupCommit], [GroupCommitConfig], [LogCommitState], [CommitDelay], [CommitPriority],
-///   [Durability], [CommitScheduler], [CommitSpacing], [CommitWriter], [WalLock].
-/// - Write-ahead log: [WriteAheadLog], [WalFrame], [WalEntry], [WalSalt], [WalReclaimer]; for recovery [WalReplay],
-///   [WalReader], [WalPartitionState].
-/// - Files: [PartitionName], [LogFileNames], [PartitionMetadataFile], [OffsetCheckpoints],
-///   [SegmentSync], [WriteBack].
-/// - Dormant logs: [LogSummary], [DormantCheckpoint], [JournalFile], [BatchedSyncs].
+/// - Files: [PartitionName], [LogFileNames], [PartitionMetadataFile], [OffsetCheckpoints].
+/// - Dormant logs: [LogSummary], [DormantCheckpoint], [JournalFile].
+/// - Background I/O, which gives way to commits: [CommitPriority], [WriteBack], [BackgroundFile].
 /// - Context: [LogDirContext], [PartitionDir], [LogDirMetrics].
 ///
-/// Read [GroupCommit] first, then [WriteAheadLog] and [WalReplay]; docs/decisions/0014 has the reasons.
+/// Read [LogDirContext] first. The group commit and its write-ahead log are in the package `commit`.
 @NullMarked
 package io.millrace.logdir;
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.ForwardingDisk;
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.TestClock;
+import io.millrace.disk.local.LocalDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.StartupException;
@@ -13,8 +13,8 @@ import java.util.List;
 /// The training run for the JVM's ahead-of-time cache (JEP 514, 515): starts and stops a node twice while a client
 /// uses it, so that the JVM records which classes and methods a node needs.
 ///
-/// The first start has an empty data directory. The second start has the data of the first, as most real starts do.
-/// The client is a separate process: the JVM maps the whole cache at startup, and a node does not need the
+/// The first start has an empty data directory. The second start has the data of the first, as most real starts
+/// do. The client is a separate process: the JVM maps the whole cache at startup, and a node does not need the
 /// client's classes.
 final class AotTraining {
 

@@ -1,12 +1,12 @@
 package io.millrace.node;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddressFile;
+import io.millrace.quorum.peer.PeerAddressFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

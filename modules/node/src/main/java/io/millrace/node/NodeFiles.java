@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.http.PrometheusMetrics;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;

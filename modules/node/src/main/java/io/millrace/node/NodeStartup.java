@@ -7,7 +7,7 @@ import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.OutageSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.http.PrometheusMetrics;
 import io.millrace.http.schemas.SchemaChecks;
 import io.millrace.link.cluster.Sources;

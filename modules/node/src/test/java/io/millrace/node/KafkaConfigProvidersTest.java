@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.config.ConfigProviders;
+import io.millrace.config.startup.ConfigProviders;
 import io.millrace.model.UserText;
 import io.millrace.node.startup.KafkaConfigProviders;
 import io.millrace.node.startup.StartupException;

@@ -7,6 +7,8 @@ import io.millrace.metadata.controller.ControllerResponseCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
+import io.millrace.quorum.image.MetadataCache;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.net.Loop;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import java.nio.ByteBuffer;
 import java.time.Duration;

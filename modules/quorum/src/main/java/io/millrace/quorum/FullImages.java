@@ -3,16 +3,17 @@ package io.millrace.quorum;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.quorum.QuorumMessages.FetchMetadataResponse;
+import io.millrace.quorum.image.ImageWorker;
 import java.nio.ByteBuffer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the whole image for the nodes that fetch it. After an outage all nodes do so at once, and share the result.
-/// Runs on the quorum loop.
+/// Encodes the whole image for the nodes that fetch it. After an outage all nodes do so at once, and share the
+/// result. Runs on the quorum loop.
 ///
-/// Invariant: a response has an image that was the newest at or after its request. A node would take an older image
-/// for a quorum that has lost metadata.
+/// Invariant: a response has an image that was the newest at or after its request. A node would take an older
+/// image for a quorum that has lost metadata.
 final class FullImages {
 
     private record Encoding(long index, int leader, Promise<ImageWorker.Outcome<ByteBuffer>> response) {}

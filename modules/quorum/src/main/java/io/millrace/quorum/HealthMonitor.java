@@ -11,6 +11,9 @@ import io.millrace.metadata.image.Node;
 import io.millrace.model.LongestWaits;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.quorum.peer.CommitWaits;
+import io.millrace.quorum.peer.PeerChannels;
+import io.millrace.quorum.peer.PeerProbes;
 import io.millrace.rpc.RpcCaller;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -194,8 +197,8 @@ public final class HealthMonitor {
         return Optional.ofNullable(clockSkews.get(node));
     }
 
-    /// Whether this node cannot pass requests on to all leaders, while other nodes can: it is cut off, or it is the
-    /// demoted end of a broken link.
+    /// Whether this node cannot pass requests on to all leaders, while other nodes can: it is cut off, or it is
+    /// the demoted end of a broken link.
     public boolean lacksPeers() {
         var image = quorum.image();
         return isCutOff
@@ -205,7 +208,8 @@ public final class HealthMonitor {
                                 .anyMatch(Node::isActive));
     }
 
-    /// Whether a request to `node` waits in vain, and the cluster has acted on that, so that a retry may go elsewhere.
+    /// Whether a request to `node` waits in vain, and the cluster has acted on that, so that a retry may go
+    /// elsewhere.
     public boolean isOutOfReach(int node) {
         var image = quorum.image();
         if (image.node(node).filter(Node::isFenced).isPresent()) return true;
@@ -226,7 +230,8 @@ public final class HealthMonitor {
         return observations.haveMostLost(quorum.image().properties().voters(), controller, nowMs());
     }
 
-    /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it loses.
+    /// Whether this node seems to lose packets. As the controller, it would fence the nodes whose heartbeats it
+    /// loses.
     boolean isErratic() {
         return !report.erratic().isEmpty() && planner.isErratic(context.nodeId(), nowMs());
     }

@@ -5,6 +5,8 @@ import io.millrace.model.LogDirStatus;
 import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumMessages.HeartbeatRequest;
 import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
+import io.millrace.quorum.image.MetadataCache;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import io.millrace.rpc.RpcResult.FailureKind;

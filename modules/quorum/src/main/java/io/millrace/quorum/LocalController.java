@@ -15,7 +15,10 @@ import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.quorum.ControllerTerm.Undecided;
-import io.millrace.quorum.MetadataLog.Lost;
+import io.millrace.quorum.image.ImageWorker;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.MetadataLog.Lost;
+import io.millrace.quorum.log.SkippedTerms;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -147,8 +150,8 @@ final class LocalController {
                 });
     }
 
-    /// Runs on the thread of the worker. The change of a node cannot be split or refused, however many partitions it
-    /// has, so such an entry is compressed if need be.
+    /// Runs on the thread of the worker. The change of a node cannot be split or refused, however many partitions
+    /// it has, so such an entry is compressed if need be.
     private Proposal prepare(EntryId id, EntryId previous, ClusterImage image, ControllerResult result) {
         var records = result.records();
         byte[] bytes = new LogEntry(id, previous, records).encode();
@@ -225,7 +228,8 @@ final class LocalController {
 
     /// The Raft log of this node has become the leader.
     ///
-    /// @param isAfterOutage false if this process has registered with an earlier controller, whose log it continues
+    /// @param isAfterOutage false if this process has registered with an earlier controller, whose log it
+    ///     continues
     void startTerm(long term, boolean isAfterOutage) {
         endTerm();
         this.isAfterOutage = isAfterOutage;

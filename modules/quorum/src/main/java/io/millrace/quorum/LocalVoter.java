@@ -6,6 +6,11 @@ import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.quorum.log.DivergedLogException;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.RaftTransport;
+import io.millrace.quorum.log.UnusableLogException;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcCaller;
 import io.millrace.rpc.RpcResult;
@@ -25,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Runs this node as a voter of the metadata quorum: opens its Raft log when the controller requests that, deletes
 /// it when the node is not a voter any more, and sends and receives Raft messages.
 ///
-/// Calls into Raft may block, so they run on the threads of [VoterStorage].
+/// Calls into Raft may block, so they run on the threads of `VoterStorage`.
 final class LocalVoter implements RaftTransport, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalVoter.class);
@@ -68,7 +73,8 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// Written by the quorum loop or a thread for Raft messages, and read by the thread that closes the quorum.
     private volatile boolean hasDiverged;
 
-    /// Shared by the thread that opens the log and the threads that handle Raft messages, as is `hasHandledMessage`.
+    /// Shared by the thread that opens the log and the threads that handle Raft messages, as is
+    /// `hasHandledMessage`.
     private volatile long openedNs;
 
     private volatile boolean hasHandledMessage;

@@ -6,6 +6,8 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.net.Loop;
+import io.millrace.quorum.image.ImageWorker;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
@@ -38,7 +40,7 @@ final class MetadataFetcher {
     private static final Duration MAX_RESPONSE_TIMEOUT = Duration.ofSeconds(32);
     private static final long RETRY_DELAY_NS = 50_000_000;
 
-    /// After so long without a controller, the voters may have restarted and lost entries ([SkippedTerms]).
+    /// After so long without a controller, the voters may have restarted and lost entries (`SkippedTerms`).
     private static final long OUTAGE_NS = Duration.ofSeconds(5).toNanos();
 
     private final Loop quorumLoop;

@@ -21,6 +21,9 @@ import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumMessages.HeartbeatRequest;
 import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
 import io.millrace.quorum.QuorumMessages.HeartbeatResult;
+import io.millrace.quorum.balance.ClusterBalancer;
+import io.millrace.quorum.image.MetadataCache;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.RpcResult;
 import java.time.Duration;
 import java.util.Comparator;
@@ -61,7 +64,8 @@ final class NodeLivenessMonitor {
     /// caught up.
     private static final Duration PREFERRED_ELECTION_INTERVAL = Duration.ofMinutes(1);
 
-    /// For so many plans, a sick controller leaves its demotion to its successor: an entry would delay the handover.
+    /// For so many plans, a sick controller leaves its demotion to its successor: an entry would delay the
+    /// handover.
     private static final int HANDOVER_ROUNDS = 10;
 
     private final int self;
@@ -331,8 +335,8 @@ final class NodeLivenessMonitor {
         decideOnce(node, command);
     }
 
-    /// Every tick or heartbeat asks for the same change until it is committed. With many nodes, the repetitions would
-    /// overload the controller.
+    /// Every tick or heartbeat asks for the same change until it is committed. With many nodes, the repetitions
+    /// would overload the controller.
     private void decideOnce(Node node, ControllerCommand command) {
         if (!command.equals(pendingCommands.put(node.id(), command))) decide(command);
     }

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ImageMismatchException;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.Fork;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import io.millrace.rpc.RpcResult.Failed;

@@ -11,6 +11,9 @@ import io.millrace.metadata.image.Fork;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.quorum.image.ImageWorker;
+import io.millrace.quorum.image.MetadataCache;
+import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -201,8 +204,9 @@ public final class Quorum implements AutoCloseable {
         return promise;
     }
 
-    /// As [#submit], but sends the command again if the controller changes before it responds. That is for commands
-    /// that may be applied twice and that Kafka's clients do not retry, since Kafka's brokers do it for them.
+    /// As [#submit], but sends the command again if the controller changes before it responds. That is for
+    /// commands that may be applied twice and that Kafka's clients do not retry, since Kafka's brokers do it for
+    /// them.
     public Promise<ControllerResponse> submitWithRetries(ControllerCommand command, Loop loop) {
         return submitWithRetries(command, loop, MAX_RETRIES, clock.monotonicNs() + RETRY_TIMEOUT_NS);
     }

@@ -1,5 +1,7 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.VoterStorage;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.PeerServer;
 import io.millrace.rpc.RpcChannelFactory;
 import java.time.Duration;

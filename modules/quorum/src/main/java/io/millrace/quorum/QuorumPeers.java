@@ -16,6 +16,20 @@ import io.millrace.model.balance.PlanRequest;
 import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumMessages.HeartbeatRequest;
 import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
+import io.millrace.quorum.balance.BalanceContext;
+import io.millrace.quorum.balance.ClusterBalancer;
+import io.millrace.quorum.balance.DiskAwareElections;
+import io.millrace.quorum.balance.DiskQuotaMonitor;
+import io.millrace.quorum.balance.ElectionContext;
+import io.millrace.quorum.balance.LeaderlessPartitions;
+import io.millrace.quorum.balance.LoadQuery;
+import io.millrace.quorum.balance.LogQuery;
+import io.millrace.quorum.balance.LogReport;
+import io.millrace.quorum.balance.NodeAbsences;
+import io.millrace.quorum.balance.NodeLoadCodec;
+import io.millrace.quorum.image.MetadataCache;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.peer.PeerChannels;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.io.IOException;
@@ -419,8 +433,8 @@ public final class QuorumPeers {
                         : QuorumView.NONE);
     }
 
-    /// Whether this node may register. It first has to find a controller that knows all voters: a node with an older
-    /// disk may take itself for the only voter. Thread-safe.
+    /// Whether this node may register. It first has to find a controller that knows all voters: a node with an
+    /// older disk may take itself for the only voter. Thread-safe.
     public boolean mayRegister() {
         return (hasFoundController && !quorum.mayHaveDiverged(context.nodeId())) || isOnlyVoter();
     }

@@ -10,6 +10,9 @@ import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.model.balance.PlanRequest;
 import io.millrace.net.Loop;
+import io.millrace.quorum.image.ImageWorker;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerServer;
 import io.millrace.rpc.RpcCaller;
@@ -173,8 +176,8 @@ final class QuorumRequestHandler {
         return new QuorumView.Member(id, observer.index(), (clock.monotonicNs() - observer.lastFetchNs()) / NS_PER_MS);
     }
 
-    /// Completes the long polls that wait for metadata, after newer metadata was published. Most of them follow the
-    /// same image, and get the same records: a new topic can have thousands.
+    /// Completes the long polls that wait for metadata, after newer metadata was published. Most of them follow
+    /// the same image, and get the same records: a new topic can have thousands.
     void completeWaitingFetches() {
         if (waitingFetches.isEmpty()) return;
         var updates = new HashMap<QuorumMessages.FetchMetadataRequest, Optional<Promise<ByteBuffer>>>();

@@ -1,7 +1,7 @@
 /// # quorum: the replicated metadata log and the controller
 ///
 /// Runs the controller of `metadata` on a Raft log. The controller decides commands. Their records are replicated
-/// by a [MetadataLog], applied to the metadata image on every node, and then the caller gets its response. The
+/// by a `MetadataLog`, applied to the metadata image on every node, and then the caller gets its response. The
 /// implementation of the log is [io.millrace.quorum.ratis.RatisMetadataLog]; no other package depends on Apache
 /// Ratis.
 ///
@@ -17,18 +17,22 @@
 ///
 /// - Entry point: [Quorum], [QuorumContext], [QuorumPeers], [JoinResult], [QuorumView]
 /// - Controller on this node: [LocalController], [ControllerTerm], [NodeLivenessMonitor], [NodeSessions],
-///   [LoopPing], [VoterReconfiguration], [ReplicaRemovals], [DiskAwareElections]
-/// - Sick nodes: [HealthMonitor], [HealthContext], [PeerProbes], [CommitWaits]
-/// - Balancing the cluster: [ClusterBalancer], [BalanceContext], [LoadQuery], [NodeAbsences]
-/// - Disk quotas: [DiskQuotaMonitor], [DiskQuotaMetrics]
+///   [LoopPing], [VoterReconfiguration], [ReplicaRemovals]
+/// - Sick nodes: [HealthMonitor], [HealthContext]
 /// - Controller on another node: [ControllerLocator], [ControllerForwarder], [HeartbeatSender], [MetadataFetcher]
-/// - Metadata log: [MetadataLog], [LogEntry], [EntryId], [ImageSnapshot], [MetadataLoader], [MetadataCache],
-///   [RecentEntries]
-/// - Large clusters: [ImageWorker], [FullImages], [Deflated]
-/// - Voters: [LocalVoter], [VoterRetirement], [VoterStorage], [RaftTransport], [UnusableLogException]
-/// - Network: [QuorumRequestHandler], [QuorumMessages], [PeerChannels], [PeerAddresses], [PeerAddressFile]
+/// - Entries and snapshots: [LogEntry], [EntryId], [ImageSnapshot], [MetadataLoader], [RecentEntries],
+///   [FullImages], [Deflated]
+/// - Voters: [LocalVoter], [VoterRetirement]
+/// - Requests between nodes: [QuorumRequestHandler], [QuorumMessages]
 ///
-/// Read [Quorum] first, then [MetadataLog].
+/// | Package | Job |
+/// |---|---|
+/// | `log`, `ratis` | the interface of the Raft log, and its implementation |
+/// | `image` | holds the newest image, and runs large work on it |
+/// | `peer` | the addresses of other nodes, and the channels to them |
+/// | `balance` | the controller's work that needs reports from nodes: balancing, elections, disk quotas |
+///
+/// Read [Quorum] first, then `MetadataLog`.
 ///
 /// ## Failover
 ///

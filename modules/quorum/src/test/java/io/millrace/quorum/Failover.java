@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.VoterStorage;
 import io.millrace.quorum.ratis.ElectionTimes;
 import io.millrace.quorum.ratis.RatisStorage;
 import java.nio.file.Path;

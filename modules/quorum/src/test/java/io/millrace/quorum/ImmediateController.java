@@ -4,19 +4,20 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.KafkaConfigSchema;
+import io.millrace.quorum.image.MetadataCache;
 import java.util.function.Consumer;
 
 /// A controller without a quorum: its decisions are in the metadata at once.
-final class ImmediateController {
+public final class ImmediateController {
 
     private final Controller controller = new Controller(new KafkaConfigSchema());
     private final MetadataCache metadataCache;
 
-    ImmediateController(MetadataCache metadataCache) {
+    public ImmediateController(MetadataCache metadataCache) {
         this.metadataCache = metadataCache;
     }
 
-    ControllerResponse execute(ControllerCommand command) {
+    public ControllerResponse execute(ControllerCommand command) {
         var before = metadataCache.newest();
         var result = controller.decide(before, command, 0);
         metadataCache.publish(before.after(result.records(), before.index() + 1));
@@ -24,7 +25,7 @@ final class ImmediateController {
     }
 
     /// The same with a callback, as parts of the controller call it.
-    boolean tryDecide(ControllerCommand command, Consumer<ControllerResponse> callback) {
+    public boolean tryDecide(ControllerCommand command, Consumer<ControllerResponse> callback) {
         callback.accept(execute(command));
         return true;
     }

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
-import io.millrace.quorum.MetadataLog.Committed;
-import io.millrace.quorum.MetadataLog.Lost;
-import io.millrace.quorum.MetadataLog.Outcome;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.MetadataLog.Committed;
+import io.millrace.quorum.log.MetadataLog.Lost;
+import io.millrace.quorum.log.MetadataLog.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

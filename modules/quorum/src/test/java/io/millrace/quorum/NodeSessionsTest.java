@@ -8,6 +8,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
+import io.millrace.quorum.balance.NodeAbsences;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

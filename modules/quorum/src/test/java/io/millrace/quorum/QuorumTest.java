@@ -22,6 +22,7 @@ import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.RaftTransport;
+import io.millrace.quorum.log.VoterStorage;
 import io.millrace.quorum.ratis.RatisStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.millrace.quorum;
 import io.millrace.model.Clock;
 
 /// The system clock.
-record RealClock() implements Clock {
+public record RealClock() implements Clock {
 
     @Override
     public long monotonicNs() {

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.MetadataLog;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

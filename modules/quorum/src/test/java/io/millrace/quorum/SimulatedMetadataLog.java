@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.model.Promise;
+import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.MetadataLog;
 import org.junit.jupiter.api.DisplayName;
 
 @DisplayName("the simulated log fulfils the contract")

@@ -1,7 +1,8 @@
 package io.millrace.quorum;
 
 import io.millrace.model.Promise;
-import io.millrace.quorum.MetadataLog.Outcome;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.MetadataLog.Outcome;
 import java.util.concurrent.Executor;
 
 /// A started log with its reader.

@@ -2,8 +2,8 @@ package io.millrace.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.quorum.MetadataLog.State;
-import io.millrace.quorum.MetadataLog.VoterStatus;
+import io.millrace.quorum.log.MetadataLog.State;
+import io.millrace.quorum.log.MetadataLog.VoterStatus;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 

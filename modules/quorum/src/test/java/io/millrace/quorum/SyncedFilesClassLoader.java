@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.VoterStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;

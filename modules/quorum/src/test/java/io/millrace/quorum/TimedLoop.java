@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /// An event loop whose clock a test moves. Tasks and timers run on the thread of the test.
-final class TimedLoop implements Loop, Clock {
+public final class TimedLoop implements Loop, Clock {
 
     private record Task(long atNs, long number, Runnable work) {}
 
@@ -17,7 +17,7 @@ final class TimedLoop implements Loop, Clock {
     private long count;
 
     /// Runs everything that is due within `time`.
-    void runFor(Duration time) {
+    public void runFor(Duration time) {
         long endNs = nowNs + time.toNanos();
         for (var next = tasks.peek(); next != null && next.atNs() <= endNs; next = tasks.peek()) {
             nowNs = Math.max(nowNs, next.atNs());

@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
-import io.millrace.quorum.MetadataLog.Committed;
+import io.millrace.quorum.log.MetadataLog.Committed;
+import io.millrace.quorum.log.UnusableLogException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -96,8 +97,8 @@ final class VoterGroup implements AutoCloseable {
         stopAll();
     }
 
-    /// Stops all voters when each one knows all committed entries. Stopped one after the other, those that are left
-    /// would elect leaders, whose entries the first one lacks.
+    /// Stops all voters when each one knows all committed entries. Stopped one after the other, those that are
+    /// left would elect leaders, whose entries the first one lacks.
     void stopAllAtOnce() {
         do {
             world.heal();

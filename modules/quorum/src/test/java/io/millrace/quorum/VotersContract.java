@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
-import io.millrace.quorum.MetadataLog.Committed;
-import io.millrace.quorum.MetadataLog.Lost;
-import io.millrace.quorum.MetadataLog.Outcome;
-import io.millrace.quorum.MetadataLog.VoterStatus;
+import io.millrace.quorum.log.MetadataLog.Committed;
+import io.millrace.quorum.log.MetadataLog.Lost;
+import io.millrace.quorum.log.MetadataLog.Outcome;
+import io.millrace.quorum.log.MetadataLog.VoterStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The contract of a [MetadataLog] with several voters. Node 1 creates the log; nodes 2 and 3 join.
+/// The contract of a `MetadataLog` with several voters. Node 1 creates the log; nodes 2 and 3 join.
 public abstract class VotersContract {
 
     private static final int MAX_CONTACT_AGE_MS = 900;

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.log.MetadataLog;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 

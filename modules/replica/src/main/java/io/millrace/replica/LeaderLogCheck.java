@@ -2,12 +2,12 @@ package io.millrace.replica;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.rpc.LeaderNotice.Answer;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerHandler;
 import io.millrace.rpc.RpcCaller;
 import io.millrace.rpc.RpcChannel;
 import io.millrace.rpc.RpcResult;
+import io.millrace.rpc.replication.LeaderNotice.Answer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.Uuid;
 
-/// Tells a former replica whether this node, as leader, has all records of a partition. A log without readers does not
-/// notice that its files are gone or damaged, so being in sync does not show that.
+/// Tells a former replica whether this node, as leader, has all records of a partition. A log without readers does
+/// not notice that its files are gone or damaged, so being in sync does not show that.
 ///
 /// For each partition, a request has the topic id, the index and the high watermark of the former replica. The
 /// response has a byte for each [Answer]: `DIFFERS` if records are missing here.

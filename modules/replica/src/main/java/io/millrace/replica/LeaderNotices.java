@@ -4,11 +4,11 @@ import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.model.PartitionId;
 import io.millrace.replica.context.Peers;
 import io.millrace.replica.leader.LeaderState;
-import io.millrace.rpc.LeaderNotice;
-import io.millrace.rpc.LeaderNotice.Answer;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcChannel;
 import io.millrace.rpc.RpcResult;
+import io.millrace.rpc.replication.LeaderNotice;
+import io.millrace.rpc.replication.LeaderNotice.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells followers whether the partitions that a shard leads are awake or dormant, many in one request. Belongs to the
-/// shard's loop.
+/// Tells followers whether the partitions that a shard leads are awake or dormant, many in one request. Belongs to
+/// the shard's loop.
 ///
 /// Notices that are lost or late cost time, never records: commits depend on the reports of followers alone, and a
 /// leader that is awake repeats its notice while a follower is behind.

@@ -3,14 +3,14 @@ package io.millrace.replica;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.read.BatchExport;
 import io.millrace.model.Promise;
-import io.millrace.rpc.LeaderNotice.Answer;
+import io.millrace.rpc.replication.LeaderNotice.Answer;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all local records of a partition from their files, in steps on file threads, for a [LeaderLogCheck]. Belongs
-/// to the partition's loop.
+/// Reads all local records of a partition from their files, in steps on file threads, for a [LeaderLogCheck].
+/// Belongs to the partition's loop.
 final class LogVerification {
 
     private static final int STEP_BYTES = 1 << 20;

@@ -5,7 +5,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.context.ShardContext;
-import io.millrace.rpc.LeaderNotice.Answer;
+import io.millrace.rpc.replication.LeaderNotice.Answer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The image of this node may be old: since then it may have become a replica again that others rely on. So the
 /// files stay until the quorum has confirmed the image, and the partition has a leader, which has all committed
-/// records. If only the leader is in sync, it has to verify its log first ([LeaderLogCheck]); if that is damaged, the
-/// segments here are set aside.
+/// records. If only the leader is in sync, it has to verify its log first ([LeaderLogCheck]); if that is damaged,
+/// the segments here are set aside.
 final class MovedReplicaDeletion {
 
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);

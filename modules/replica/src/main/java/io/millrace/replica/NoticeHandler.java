@@ -3,10 +3,10 @@ package io.millrace.replica;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.replica.context.ShardContext;
-import io.millrace.rpc.LeaderNotice;
-import io.millrace.rpc.LeaderNotice.Answer;
 import io.millrace.rpc.PeerHandler;
 import io.millrace.rpc.RpcCaller;
+import io.millrace.rpc.replication.LeaderNotice;
+import io.millrace.rpc.replication.LeaderNotice.Answer;
 import java.nio.ByteBuffer;
 
 /// Answers [LeaderNotices] on a follower, each on the loop of its partition.

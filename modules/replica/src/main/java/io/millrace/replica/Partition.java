@@ -19,7 +19,7 @@ import io.millrace.replica.leader.PartitionLeadership;
 import io.millrace.replica.read.ReadContext;
 import io.millrace.replica.read.ReadResult;
 import io.millrace.replica.waiting.FetchWaiters;
-import io.millrace.rpc.DurableOffset;
+import io.millrace.rpc.replication.DurableOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.rpc.LeaderNotice.Answer;
+import io.millrace.rpc.replication.LeaderNotice.Answer;
 
 /// A reason for a replica to give up records.
 sealed interface Removal {

@@ -14,7 +14,7 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.replica.read.ReadResult;
-import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.replication.FetchedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -85,7 +85,8 @@ class CorruptLeaderTest extends ReplicationTest {
                 assertInstanceOf(ReadResult.Refused.class, result).code());
     }
 
-    /// @param divergingEnd where the new leader finds other epochs, because they were lost with the records; -1 if not
+    /// @param divergingEnd where the new leader finds other epochs, because they were lost with the records; -1 if
+    ///     not
     @ParameterizedTest
     @ValueSource(ints = {-1, 6})
     void anotherReplicaIsAskedToLeadAtOnce(int divergingEnd) throws IOException {

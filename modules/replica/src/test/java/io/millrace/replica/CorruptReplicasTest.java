@@ -14,7 +14,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.maintenance.ScrubScheduler;
 import io.millrace.replica.read.ReadContext;
 import io.millrace.replica.read.ReadResult;
-import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.replication.FetchedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.Verification;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.replication.FetchedPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

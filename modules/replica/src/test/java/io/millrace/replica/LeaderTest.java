@@ -25,7 +25,7 @@ import io.millrace.replica.append.AppendResult;
 import io.millrace.replica.append.TransactionVerifier;
 import io.millrace.replica.read.ReadContext;
 import io.millrace.replica.read.ReadResult;
-import io.millrace.rpc.DurableOffset;
+import io.millrace.rpc.replication.DurableOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.millrace.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.millrace.rpc.FollowerReport;
-import io.millrace.rpc.PushedPartition;
-import io.millrace.rpc.ReplicationStream;
+import io.millrace.rpc.replication.FollowerReport;
+import io.millrace.rpc.replication.PushedPartition;
+import io.millrace.rpc.replication.ReplicationStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReplicaMove;
-import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.replication.FetchedPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.millrace.model.PurgePoint;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.replication.FetchedPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

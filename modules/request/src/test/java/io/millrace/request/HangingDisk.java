@@ -3,7 +3,7 @@ package io.millrace.request;
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskFullException;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

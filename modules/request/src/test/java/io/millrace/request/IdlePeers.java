@@ -6,7 +6,7 @@ import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.context.Peers;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.rpc.LeaderEndpoint;
+import io.millrace.rpc.replication.LeaderEndpoint;
 import java.util.Set;
 
 /// Peers that do nothing. A test decides whether this node has contact to the quorum.

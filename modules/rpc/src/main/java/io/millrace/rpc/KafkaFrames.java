@@ -18,7 +18,7 @@ public final class KafkaFrames {
     private KafkaFrames() {}
 
     /// The encoded request, including its size field. The correlation id is set when it is sent.
-    static ByteBuffer encodeRequest(ApiKeys api, short version, ApiMessage request) {
+    public static ByteBuffer encodeRequest(ApiKeys api, short version, ApiMessage request) {
         return encodeRequest(api, version, null, request);
     }
 

@@ -35,15 +35,15 @@ public enum PeerApi {
     CONDITIONAL_APPEND(20022),
     /// What a node has measured in the last hours.
     SAMPLED_METRICS(20023),
-    /// Opens a [ReplicationStream] on this connection, or shows that it is still open.
+    /// Opens a `ReplicationStream` on this connection, or shows that it is still open.
     STREAM_HEARTBEAT(20024),
-    /// A [FollowerReport] of a follower. One-way: there is no response.
+    /// A `FollowerReport` of a follower. One-way: there is no response.
     STREAM_REPORT(20025),
 
     /// How far the logs of a node go, for the partitions without a leader.
     LOG_POSITIONS(20026),
 
-    /// [LeaderNotice]s: a leader wakes its followers, or lets them go dormant.
+    /// `LeaderNotice`s: a leader wakes its followers, or lets them go dormant.
     LEADER_NOTICES(20027),
     /// Whether a leader has the files of its partitions, before a former replica deletes its own.
     CHECK_LOGS(20028),

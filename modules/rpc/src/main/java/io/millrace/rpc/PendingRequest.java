@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A request that has no response yet, with its callback and its timeout.
-final class PendingRequest {
+public final class PendingRequest {
 
     /// Exactly one of these methods is called, once, on the event loop of the channel.
-    interface Callback {
+    public interface Callback {
 
         /// @param response the frame, positioned after the correlation id; the callback must release it
         void onResponse(PeerIdentity responder, Frame response);
@@ -39,7 +39,7 @@ final class PendingRequest {
 
     /// @param header the size field and the header, followed by the body if `body` is null
     /// @param body   the body, if it is in a buffer of its own
-    PendingRequest(ByteBuffer header, @Nullable ByteBuffer body, Callback callback) {
+    public PendingRequest(ByteBuffer header, @Nullable ByteBuffer body, Callback callback) {
         this.header = header;
         this.body = body;
         this.callback = callback;

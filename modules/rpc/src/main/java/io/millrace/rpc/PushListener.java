@@ -3,7 +3,7 @@ package io.millrace.rpc;
 import java.nio.ByteBuffer;
 
 /// Receives the frames that a server sends without a request. Called on the event loop of the [RpcChannel].
-interface PushListener {
+public interface PushListener {
 
     /// @param body valid during the call
     /// @throws IllegalArgumentException when it is malformed, which closes the connection

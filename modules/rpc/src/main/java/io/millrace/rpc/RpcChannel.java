@@ -113,12 +113,12 @@ public final class RpcChannel implements AutoCloseable {
     }
 
     /// Call this before the first request.
-    void setPushListener(PushListener listener) {
+    public void setPushListener(PushListener listener) {
         pushListener = listener;
     }
 
     /// Sends a request that is encoded already.
-    void send(PendingRequest request, Duration timeout) {
+    public void send(PendingRequest request, Duration timeout) {
         assert loop.inEventLoop() : "not on the event loop of the channel";
         var current = connection;
         var outdated = current == null ? "" : current.outdatedReason();
@@ -143,12 +143,12 @@ public final class RpcChannel implements AutoCloseable {
     }
 
     /// Sends a one-way message that is encoded already.
-    void sendOneWay(ByteBuffer frame) {
+    public void sendOneWay(ByteBuffer frame) {
         if (connection != null) connection.sendOneWay(OutboundFrame.of(frame));
     }
 
     /// Whether the next request can use the current connection, or the one that is being opened.
-    boolean isOpen() {
+    public boolean isOpen() {
         return connection != null
                 && !connection.isClosed()
                 && connection.outdatedReason().isEmpty();

@@ -7,10 +7,10 @@ import java.util.List;
 
 /// The headers of requests and responses between nodes: Kafka's request header version 1, and the correlation id
 /// before a response.
-final class RpcHeader {
+public final class RpcHeader {
 
     /// The correlation id of a one-way message.
-    static final int ONE_WAY_CORRELATION_ID = -1;
+    public static final int ONE_WAY_CORRELATION_ID = -1;
 
     private static final int SIZE_BYTES = 4;
     private static final short VERSION = 0;
@@ -27,7 +27,7 @@ final class RpcHeader {
     private RpcHeader() {}
 
     /// A request frame with size field and header, positioned at a body of `bodyBytes`.
-    static ByteBuffer newRequest(PeerApi api, int bodyBytes) {
+    public static ByteBuffer newRequest(PeerApi api, int bodyBytes) {
         return allocateFrame(api, bodyBytes, bodyBytes);
     }
 

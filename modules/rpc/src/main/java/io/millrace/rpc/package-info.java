@@ -17,13 +17,10 @@
 /// - Server: [PeerServer], [PeerHandler], [RpcCaller], [PeerConnection], [PeerAuthenticationListener],
 ///   [LoopAffinity]
 /// - Authentication: [ClusterKey], [PeerIdentity], [Handshake], [ServerHandshake], [RefusalLogLimiter]
-/// - Message formats: [PeerApi], [RpcHeader], [KafkaFrames], [FetchMessages], [DurableOffsetsMessage],
-///   [UserRequest]
+/// - Message formats: [PeerApi], [RpcHeader], [KafkaFrames], [UserRequest]
 /// - Kafka requests to other brokers: [BrokerClient], [RemoteBrokerClient]
-/// - Replication: [LeaderEndpoint], [RemoteLeaderEndpoint], [FetchPosition], [FetchResult], [FetchedPartition],
-///   [DurableOffset], [ProducerSnapshotField], [PurgePointField], [SegmentAgeField]
-/// - Pushed replication: [ReplicationStream], [RemoteReplicationStream], [PushMessage], [PushedPartition],
-///   [FollowerReport], [PushListener]
+///
+/// The messages between a leader and its followers are in the package `replication`.
 ///
 /// Read [PeerServer] and [RpcChannel] first.
 ///

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.model.PartitionId;
+import io.millrace.rpc.replication.DurableOffset;
+import io.millrace.rpc.replication.DurableOffsetsMessage;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 /// One broker sends Kafka requests to another.
 class RemoteBrokerClientTest {
 
+    private static final short FETCH_VERSION = 18;
+
     /// Returns each transactional id as the state of its transaction. Never responds to a request without ids.
     private static final FrameHandler ECHO = new FrameHandler() {
         @Override
@@ -102,7 +104,7 @@ class RemoteBrokerClientTest {
     private static FetchResponseData fetch(TestNode from, BrokerClient client) throws Exception {
         var outcome = new CompletableFuture<BrokerClient.Outcome>();
         from.loop()
-                .execute(() -> client.send(ApiKeys.FETCH, FetchMessages.VERSION, new FetchRequestData(), TestNode.LONG)
+                .execute(() -> client.send(ApiKeys.FETCH, FETCH_VERSION, new FetchRequestData(), TestNode.LONG)
                         .thenAccept(outcome::complete));
         var response = assertInstanceOf(BrokerClient.Outcome.Response.class, TestNode.get(outcome));
         return assertInstanceOf(FetchResponseData.class, response.message());

@@ -8,9 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.rpc.FetchResult.Fetched;
-import io.millrace.rpc.FetchResult.SessionLost;
-import io.millrace.rpc.RemoteLeaderEndpoint.Follower;
+import io.millrace.rpc.replication.DurableOffset;
+import io.millrace.rpc.replication.DurableOffsetsMessage;
+import io.millrace.rpc.replication.FetchPosition;
+import io.millrace.rpc.replication.FetchResult;
+import io.millrace.rpc.replication.FetchResult.Fetched;
+import io.millrace.rpc.replication.FetchResult.SessionLost;
+import io.millrace.rpc.replication.ProducerSnapshotField;
+import io.millrace.rpc.replication.RemoteLeaderEndpoint;
+import io.millrace.rpc.replication.RemoteLeaderEndpoint.Follower;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.request.EffectiveConfig;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -19,7 +19,7 @@ import io.millrace.model.access.AclFilter.Names;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.request.TestRequests;
 import io.millrace.request.login.TestUser;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.cli.logs;
 
 import io.millrace.disk.Disk;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.logdir.JournalFile;
 import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.logdir.SealedCheckpoint;

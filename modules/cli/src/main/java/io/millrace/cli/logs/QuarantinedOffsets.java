@@ -1,8 +1,8 @@
 package io.millrace.cli.logs;
 
 import io.millrace.disk.CheckpointFile;
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.TransientDiskException;
+import io.millrace.disk.local.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -7,7 +7,7 @@ import io.millrace.cli.CliRun;
 import io.millrace.cli.JsonTree;
 import io.millrace.cli.SegmentWriter;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.logdir.PartitionName;
 import io.millrace.logdir.SealedCheckpoint;
 import java.io.IOException;

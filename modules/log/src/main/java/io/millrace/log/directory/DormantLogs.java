@@ -6,18 +6,18 @@ import io.millrace.log.scrub.LogScrubber;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.logdir.LogSummary;
 import io.millrace.logdir.PartitionName;
-import io.millrace.logdir.PostponedReplay;
+import io.millrace.logdir.commit.PostponedReplay;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Closes the logs of one log directory that go dormant, and recognises them after a start. Any thread; the methods
-/// block.
+/// Closes the logs of one log directory that go dormant, and recognises them after a start. Any thread; the
+/// methods block.
 ///
 /// Invariant: a summary counts after a start only if the segments and the checkpoints are as they were when it was
-/// taken. So waking a log writes nothing, and a partition directory that is lost or has returned in an earlier state
-/// is recovered like any other.
+/// taken. So waking a log writes nothing, and a partition directory that is lost or has returned in an earlier
+/// state is recovered like any other.
 public final class DormantLogs {
 
     /// A crash sets the uptime back by less than this.
@@ -74,7 +74,8 @@ public final class DormantLogs {
         return logDir.path().resolve(name.directoryName());
     }
 
-    /// A log is about to be closed on a file thread, and cannot wake until then. Run the result when that has ended.
+    /// A log is about to be closed on a file thread, and cannot wake until then. Run the result when that has
+    /// ended.
     public Runnable beginClosing() {
         var waits = opener.wakeWaits();
         waits.onWakeRequested();

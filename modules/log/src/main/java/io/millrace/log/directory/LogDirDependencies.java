@@ -2,7 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.disk.Disk;
 import io.millrace.disk.FileIoExecutor;
-import io.millrace.disk.FileIoThreads;
+import io.millrace.disk.local.FileIoThreads;
 import io.millrace.logdir.ProducerBudget;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;

@@ -1,6 +1,6 @@
 package io.millrace.log.directory;
 
-import io.millrace.logdir.GroupCommitConfig;
+import io.millrace.logdir.commit.GroupCommitConfig;
 
 /// Resource limits of a log directory.
 ///

@@ -19,16 +19,16 @@ import io.millrace.log.LogCleaner;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.logdir.CommitPriority;
-import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.logdir.LogDirMetrics;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
-import io.millrace.logdir.PostponedReplay;
-import io.millrace.logdir.WalReplay;
 import io.millrace.logdir.WriteBack;
+import io.millrace.logdir.commit.GroupCommit;
+import io.millrace.logdir.commit.PostponedReplay;
+import io.millrace.logdir.commit.WalReplay;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.LongestWaits;
 import io.millrace.model.PartitionId;
@@ -294,8 +294,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /// Opens and recovers the log of a partition on a file thread, or creates it. The result is passed to
-    /// `whenDone` on the log's loop, to which the log belongs from then on. While an earlier topic of the same name
-    /// still uses the partition directory, this waits.
+    /// `whenDone` on the log's loop, to which the log belongs from then on. While an earlier topic of the same
+    /// name still uses the partition directory, this waits.
     ///
     /// A partition directory left behind by an earlier topic of the same name is renamed, never deleted.
     public void openLog(LogRequest request, Consumer<LogOpenResult> whenDone) {

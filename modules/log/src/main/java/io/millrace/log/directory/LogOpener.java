@@ -8,14 +8,14 @@ import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.log.recovery.LogRecovery;
 import io.millrace.log.recovery.SmallLogs;
 import io.millrace.log.segment.FirstBatch;
-import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
-import io.millrace.logdir.PostponedReplay;
-import io.millrace.logdir.WalPartition;
+import io.millrace.logdir.commit.GroupCommit;
+import io.millrace.logdir.commit.PostponedReplay;
+import io.millrace.logdir.commit.WalPartition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -301,8 +301,8 @@ final class LogOpener {
         openedLogs.add(name);
     }
 
-    /// Ensures that no record of these partitions is replayed from the write-ahead log. They are being deleted, and
-    /// their logs are not open. Blocks.
+    /// Ensures that no record of these partitions is replayed from the write-ahead log. They are being deleted,
+    /// and their logs are not open. Blocks.
     void deleteFromWal(List<WalPartition> partitions) throws IOException {
         groupCommit.onUnopenedDeleted(partitions);
     }

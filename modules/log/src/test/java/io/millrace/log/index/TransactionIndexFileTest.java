@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.ForwardingDisk;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.CompactionFixture;
 import io.millrace.log.LogCleaner;
 import io.millrace.log.ReadCommittedResult;

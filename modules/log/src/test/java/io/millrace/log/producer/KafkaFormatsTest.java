@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.TestClock;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.Log;
 import io.millrace.log.LogFixture;
 import io.millrace.log.directory.LogDirDependencies;

@@ -1,7 +1,7 @@
 package io.millrace.node.cluster;
 
 import io.millrace.config.HostPort;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;

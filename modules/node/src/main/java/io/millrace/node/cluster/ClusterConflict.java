@@ -4,7 +4,7 @@ import io.millrace.config.HostPort;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.PeerAuthenticationListener;
 import io.millrace.rpc.PeerIdentity;
 import java.io.IOException;
@@ -141,8 +141,8 @@ public final class ClusterConflict implements PeerAuthenticationListener {
         if (detected.isDone()) throw StartupException.of(detected.join());
     }
 
-    /// Whether this node is all that its cluster has ever had, and has to wait. Nodes that are down may belong to an
-    /// older cluster; a node that joins is evidence that they do not.
+    /// Whether this node is all that its cluster has ever had, and has to wait. Nodes that are down may belong to
+    /// an older cluster; a node that joins is evidence that they do not.
     ///
     /// @throws StartupException when the older cluster has turned up
     public boolean awaitsSecondNode(ClusterImage image) throws StartupException {

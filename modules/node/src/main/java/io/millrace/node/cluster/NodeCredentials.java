@@ -1,6 +1,6 @@
 package io.millrace.node.cluster;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.model.Clock;
@@ -9,7 +9,7 @@ import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddressFile;
+import io.millrace.quorum.peer.PeerAddressFile;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerIdentity;
 import java.io.IOException;

@@ -4,13 +4,13 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.HostPort;
 import io.millrace.config.PeerSettings;
 import io.millrace.config.ServerSettings;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddressFile;
+import io.millrace.quorum.peer.PeerAddressFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +59,8 @@ public record PeerSetup(Map<String, String> texts, JoinOptions options) {
         return new PeerSetup(texts, options.withPeers(peers));
     }
 
-    /// The file that comes with Kafka names its own node as `localhost:9093`, also after its listeners are changed.
+    /// The file that comes with Kafka names its own node as `localhost:9093`, also after its listeners are
+    /// changed.
     private static boolean isSampleFile(PeerList peers, NodeConfig config, JoinOptions options) {
         if (peers.addresses().size() != 1 || !peers.addresses().getFirst().isLoopback()) return false;
         if (peers.hasOthers() && !config.values().get(PeerSettings.VOTERS).isEmpty()) return false;

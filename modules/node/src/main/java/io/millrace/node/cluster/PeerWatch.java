@@ -3,8 +3,8 @@ package io.millrace.node.cluster;
 import io.millrace.config.HostPort;
 import io.millrace.net.Loop;
 import io.millrace.node.restore.Pause;
-import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.QuorumContext;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.RpcChannelFactory;
 import java.time.Duration;
 import java.util.HashSet;
@@ -17,10 +17,12 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the nodes of this cluster that have moved, and the other clusters among its peers. Runs on its own thread.
+/// Finds the nodes of this cluster that have moved, and the other clusters among its peers. Runs on its own
+/// thread.
 ///
-/// It asks the addresses of `--join` and of the [PeerList] until they respond. While there is no quorum it asks them
-/// again, and also the addresses that this node or the responding nodes know. Only a handshake changes an address.
+/// It asks the addresses of `--join` and of the [PeerList] until they respond. While there is no quorum it asks
+/// them again, and also the addresses that this node or the responding nodes know. Only a handshake changes an
+/// address.
 public final class PeerWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatch.class);

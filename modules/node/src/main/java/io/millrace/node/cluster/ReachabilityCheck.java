@@ -6,7 +6,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Node;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.millrace.node.container;
 
 import io.millrace.config.Listeners;
-import io.millrace.config.StartupConfig;
+import io.millrace.config.startup.StartupConfig;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.startup.StartupException;
 import java.util.List;

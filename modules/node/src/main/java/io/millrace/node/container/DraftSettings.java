@@ -1,8 +1,8 @@
 package io.millrace.node.container;
 
 import io.millrace.config.HostPort;
-import io.millrace.config.StartupConfig;
-import io.millrace.config.StartupConfigReader;
+import io.millrace.config.startup.StartupConfig;
+import io.millrace.config.startup.StartupConfigReader;
 import io.millrace.node.startup.KafkaConfigProviders;
 import io.millrace.node.startup.StartupException;
 import java.util.ArrayList;

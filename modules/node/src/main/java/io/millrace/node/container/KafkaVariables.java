@@ -1,7 +1,7 @@
 package io.millrace.node.container;
 
-import io.millrace.config.PropertiesParser;
 import io.millrace.config.SettingRegistry;
+import io.millrace.config.startup.PropertiesParser;
 import io.millrace.node.startup.SettingsFile;
 import io.millrace.node.startup.StartupException;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package io.millrace.node.container;
 
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
-import io.millrace.config.KafkaSettingNotes;
 import io.millrace.config.Listeners;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.SettingRegistry;
 import io.millrace.config.TlsSettings;
+import io.millrace.config.startup.KafkaSettingNotes;
 import io.millrace.node.startup.StartupException;
 import java.util.regex.Pattern;
 

@@ -10,7 +10,7 @@ import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.queue.delay.DelayedAppends;
-import io.millrace.quorum.BalanceContext;
+import io.millrace.quorum.balance.BalanceContext;
 import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;

@@ -1,6 +1,6 @@
 package io.millrace.node.recovery;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.AssignmentsFile;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.logdir.PartitionName;

@@ -5,7 +5,7 @@ import io.millrace.metadata.image.Node;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannel;

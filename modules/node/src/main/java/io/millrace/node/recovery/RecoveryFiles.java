@@ -2,7 +2,7 @@ package io.millrace.node.recovery;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.Disk;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.node.startup.DataDirSetup;
@@ -217,8 +217,8 @@ public final class RecoveryFiles {
         }
     }
 
-    /// Stores the metadata of a node that has diverged, unless an earlier loss is still unchecked. Called before the
-    /// quorum is closed, which sets a diverged Raft log aside.
+    /// Stores the metadata of a node that has diverged, unless an earlier loss is still unchecked. Called before
+    /// the quorum is closed, which sets a diverged Raft log aside.
     ///
     /// @param inMemory is stored if the disk has no Raft log
     public synchronized void saveIfDiverged(Quorum quorum, ClusterImage inMemory) throws IOException {

@@ -1,6 +1,6 @@
 package io.millrace.node.recovery;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterLevel;
@@ -10,7 +10,7 @@ import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;
 import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
-import io.millrace.quorum.PeerAddressFile;
+import io.millrace.quorum.peer.PeerAddressFile;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannel;

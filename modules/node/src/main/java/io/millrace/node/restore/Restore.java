@@ -3,7 +3,7 @@ package io.millrace.node.restore;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ServerSettings;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.controller.ControllerResponse;
@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /// 4. [#takeOver] makes the new cluster the owner of the store, after everything else that may fail.
 /// 5. [#finish] lets other nodes join, and prints the report. Then the node listens for clients.
 ///
-/// A start that ends anywhere can be repeated. Before the takeover it begins anew, because the owner may have changed
-/// the store since. After the takeover it continues. For other starts, all steps do nothing.
+/// A start that ends anywhere can be repeated. Before the takeover it begins anew, because the owner may have
+/// changed the store since. After the takeover it continues. For other starts, all steps do nothing.
 public final class Restore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);

@@ -1,7 +1,7 @@
 package io.millrace.node.startup;
 
 import io.millrace.disk.EditableFile;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.model.UserText;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.millrace.node.startup;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.wire.library.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.millrace.node.startup;
 
 import io.millrace.client.provider.TextDirectoryProvider;
 import io.millrace.client.provider.TextFileProvider;
-import io.millrace.config.ConfigProviders;
+import io.millrace.config.startup.ConfigProviders;
 import java.io.IOException;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;

@@ -1,6 +1,6 @@
 package io.millrace.node.startup;
 
-import io.millrace.config.StartupConfig;
+import io.millrace.config.startup.StartupConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.disk.EditableFile;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.DataDirSetup;

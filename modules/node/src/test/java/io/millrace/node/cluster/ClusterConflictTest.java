@@ -10,7 +10,7 @@ import io.millrace.config.HostPort;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.PeerIdentity;
 import java.nio.file.Path;
 import java.time.Duration;

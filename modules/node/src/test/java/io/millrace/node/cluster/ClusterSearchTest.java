@@ -16,7 +16,7 @@ import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.controller.KafkaConfigSchema;
 import io.millrace.metadata.image.ClusterLevel;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
@@ -17,7 +17,7 @@ import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerAuthenticationListener;

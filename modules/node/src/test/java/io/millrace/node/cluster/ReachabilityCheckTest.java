@@ -9,7 +9,7 @@ import io.millrace.config.HostPort;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
-import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.peer.PeerAddresses;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

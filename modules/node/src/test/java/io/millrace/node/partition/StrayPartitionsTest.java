@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.config.ConfigValues;
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;

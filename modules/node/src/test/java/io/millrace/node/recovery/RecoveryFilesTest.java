@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import java.io.IOException;

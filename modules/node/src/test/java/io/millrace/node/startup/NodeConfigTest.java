@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ServerSettings;
-import io.millrace.config.StartupConfigReader;
+import io.millrace.config.startup.StartupConfigReader;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.tiering.access.TieringConfig;
 import java.security.SecureRandom;

@@ -2,7 +2,7 @@ package io.millrace.node.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.disk.LocalDisk;
+import io.millrace.disk.local.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.disk.EditableFile;
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.RedundantFile;
-import io.millrace.quorum.SkippedTerms;
+import io.millrace.disk.local.LocalDisk;
+import io.millrace.quorum.log.SkippedTerms;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -158,8 +158,8 @@ final class RatisFileCheck {
         writeTerm(Math.max(term, lastTerm));
     }
 
-    /// The partitions have leader epochs and producer ids that this log has forgotten. If a new producer got such an
-    /// id, its records would be dropped as duplicates.
+    /// The partitions have leader epochs and producer ids that this log has forgotten. If a new producer got such
+    /// an id, its records would be dropped as duplicates.
     private void skipTerms(long lastTerm) throws IOException {
         LOG.warn(
                 "{} is older than the rest of the data directory: repeat the latest changes of topics, settings, users and ACLs",

@@ -1,7 +1,7 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.quorum.FirstElection;
-import io.millrace.quorum.SkippedTerms;
+import io.millrace.quorum.log.FirstElection;
+import io.millrace.quorum.log.SkippedTerms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -39,8 +39,8 @@ final class RatisFirstElection {
         hasHadLeader = true;
     }
 
-    /// The response of `node` as Ratis has to see it: unchanged, or a refusal. Ratis takes over a later term from a
-    /// refusal, and then tries again.
+    /// The response of `node` as Ratis has to see it: unchanged, or a refusal. Ratis takes over a later term from
+    /// a refusal, and then tries again.
     RequestVoteReplyProto onResponse(int node, RequestVoteRequestProto request, RequestVoteReplyProto response) {
         int voterCount = voters.get().size();
         long term = request.getCandidateTerm();

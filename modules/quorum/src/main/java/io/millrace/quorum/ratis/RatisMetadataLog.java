@@ -2,9 +2,9 @@ package io.millrace.quorum.ratis;
 
 import io.millrace.model.Promise;
 import io.millrace.model.system.Errno;
-import io.millrace.quorum.MetadataLog;
-import io.millrace.quorum.RaftTransport;
-import io.millrace.quorum.UnusableLogException;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.RaftTransport;
+import io.millrace.quorum.log.UnusableLogException;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.nio.ByteBuffer;

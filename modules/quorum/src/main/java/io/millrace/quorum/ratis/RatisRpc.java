@@ -1,7 +1,7 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.quorum.DivergedLogException;
-import io.millrace.quorum.RaftTransport;
+import io.millrace.quorum.log.DivergedLogException;
+import io.millrace.quorum.log.RaftTransport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -54,8 +54,8 @@ public final class RatisRpc implements RpcType {
 
     private static final TimeDuration SNAPSHOT_RETRY_BACKOFF = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
 
-    /// Shared by the threads that handle messages. A leader repeats a snapshot that takes long, and Ratis would let
-    /// both requests write the file of the voters at once.
+    /// Shared by the threads that handle messages. A leader repeats a snapshot that takes long, and Ratis would
+    /// let both requests write the file of the voters at once.
     private static final Object INSTALLATION = new Object();
 
     // The types of messages:
@@ -142,7 +142,8 @@ public final class RatisRpc implements RpcType {
         return server.getDivision(RaftGroupId.valueOf(header.getRaftGroupId().getId()));
     }
 
-    /// No leader can be ahead of a node that leads as the only voter, unless this log is from before others joined.
+    /// No leader can be ahead of a node that leads as the only voter, unless this log is from before others
+    /// joined.
     private static void refuseIfForked(RaftServer.Division division, long leaderTerm, long leaderCommit)
             throws IOException {
         var voters = division.getRaftConf();
@@ -154,8 +155,8 @@ public final class RatisRpc implements RpcType {
             throw new DivergedLogException("another voter leads, although this log has no other voter");
     }
 
-    /// Terms never decrease along a log. So a leader with a later term at or before the applied index of this voter
-    /// has replaced committed entries.
+    /// Terms never decrease along a log. So a leader with a later term at or before the applied index of this
+    /// voter has replaced committed entries.
     private static void refuseIfDiverged(RaftServer.Division division, AppendEntriesRequestProto request)
             throws IOException {
         var applied = ((RatisStateMachine) division.getStateMachine()).lastCommittedEntry(division.getRaftLog());

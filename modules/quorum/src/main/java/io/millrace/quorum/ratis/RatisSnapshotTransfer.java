@@ -1,6 +1,6 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.quorum.RaftTransport;
+import io.millrace.quorum.log.RaftTransport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.model.system.Errno;
-import io.millrace.quorum.MetadataLog;
+import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.quorum.MetadataLog;
-import io.millrace.quorum.RaftTransport;
-import io.millrace.quorum.VoterStorage;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.RaftTransport;
+import io.millrace.quorum.log.VoterStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.millrace.quorum.ratis;
 
-import io.millrace.quorum.MetadataLog.State;
-import io.millrace.quorum.MetadataLog.VoterStatus;
+import io.millrace.quorum.log.MetadataLog.State;
+import io.millrace.quorum.log.MetadataLog.VoterStatus;
 import java.io.IOException;
 import java.util.HashMap;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.quorum.MetadataLog;
 import io.millrace.quorum.OfflineMetadataLog;
+import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

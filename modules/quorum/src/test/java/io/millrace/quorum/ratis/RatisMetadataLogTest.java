@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.quorum.MetadataLog;
-import io.millrace.quorum.MetadataLog.Committed;
 import io.millrace.quorum.MetadataLogContract;
 import io.millrace.quorum.RecordingReader;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.MetadataLog.Committed;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.AccessDeniedException;

@@ -6,10 +6,10 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.rpc.DurableOffset;
-import io.millrace.rpc.FetchPosition;
-import io.millrace.rpc.FetchResult;
-import io.millrace.rpc.LeaderEndpoint;
+import io.millrace.rpc.replication.DurableOffset;
+import io.millrace.rpc.replication.FetchPosition;
+import io.millrace.rpc.replication.FetchResult;
+import io.millrace.rpc.replication.LeaderEndpoint;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 

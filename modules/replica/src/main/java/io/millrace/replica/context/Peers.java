@@ -6,9 +6,9 @@ import io.millrace.metadata.health.ClockSkew;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.rpc.LeaderEndpoint;
-import io.millrace.rpc.ReplicationStream;
 import io.millrace.rpc.RpcChannel;
+import io.millrace.rpc.replication.LeaderEndpoint;
+import io.millrace.rpc.replication.ReplicationStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +38,9 @@ public interface Peers {
     ///              response
     boolean mayAcknowledge(long index);
 
-    /// Whether `node` has stopped, and so many voters with it that there is no metadata quorum. Then no other node can
-    /// lead the partitions of `node`, and its replicas serve readers what they have. For this node itself it says
-    /// whether there is no quorum for this reason.
+    /// Whether `node` has stopped, and so many voters with it that there is no metadata quorum. Then no other node
+    /// can lead the partitions of `node`, and its replicas serve readers what they have. For this node itself it
+    /// says whether there is no quorum for this reason.
     boolean isLost(int node);
 
     /// Empty if the clock of the node agrees with the others, or is unknown.

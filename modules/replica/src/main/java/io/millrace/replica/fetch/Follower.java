@@ -1,14 +1,14 @@
 package io.millrace.replica.fetch;
 
 import io.millrace.model.PartitionId;
-import io.millrace.rpc.DurableOffset;
-import io.millrace.rpc.FetchPosition;
-import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.replication.DurableOffset;
+import io.millrace.rpc.replication.FetchPosition;
+import io.millrace.rpc.replication.FetchedPartition;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A replica that follows its leader during one leader epoch, as the fetchers see it: where to fetch, and what to do
-/// with the responses. Belongs to the partition's loop.
+/// A replica that follows its leader during one leader epoch, as the fetchers see it: where to fetch, and what to
+/// do with the responses. Belongs to the partition's loop.
 public interface Follower {
 
     /// What to do after a fetch response has been applied.
@@ -28,8 +28,8 @@ public interface Follower {
         /// @param producerSnapshot the state of the producers at `start`; null if it is unknown
         record Restart(long start, @Nullable ByteBuffer producerSnapshot) implements Action {}
 
-        /// The log must be cleared and copied again: it cannot be continued so that readers get the same as from the
-        /// leader's compacted log.
+        /// The log must be cleared and copied again: it cannot be continued so that readers get the same as from
+        /// the leader's compacted log.
         record StartAnew() implements Action {}
 
         /// The log of a leader must be cleared and restarted at `start`, where the records in the object store

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.millrace.disk.LocalDisk;
 import io.millrace.disk.PinnedFile;
+import io.millrace.disk.local.LocalDisk;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.model.Result;
 import io.millrace.model.record.BatchBuilder;

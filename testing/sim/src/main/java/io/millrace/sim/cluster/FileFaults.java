@@ -2,7 +2,7 @@ package io.millrace.sim.cluster;
 
 import io.millrace.disk.RedundantFile;
 import io.millrace.logdir.LogFileNames;
-import io.millrace.logdir.WriteAheadLog;
+import io.millrace.logdir.commit.WriteAheadLog;
 import io.millrace.sim.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.millrace.sim.host;
 
 import io.millrace.model.Promise;
-import io.millrace.quorum.MetadataLog.Committed;
-import io.millrace.quorum.MetadataLog.Lost;
-import io.millrace.quorum.MetadataLog.Outcome;
+import io.millrace.quorum.log.MetadataLog.Committed;
+import io.millrace.quorum.log.MetadataLog.Lost;
+import io.millrace.quorum.log.MetadataLog.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

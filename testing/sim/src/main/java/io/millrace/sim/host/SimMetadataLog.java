@@ -1,9 +1,9 @@
 package io.millrace.sim.host;
 
 import io.millrace.model.Promise;
-import io.millrace.quorum.DivergedLogException;
-import io.millrace.quorum.FirstElection;
-import io.millrace.quorum.MetadataLog;
+import io.millrace.quorum.log.DivergedLogException;
+import io.millrace.quorum.log.FirstElection;
+import io.millrace.quorum.log.MetadataLog;
 import io.millrace.sim.InvariantViolation;
 import java.io.IOException;
 import java.nio.ByteBuffer;

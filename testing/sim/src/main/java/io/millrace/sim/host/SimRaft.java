@@ -1,9 +1,9 @@
 package io.millrace.sim.host;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.quorum.FirstElection;
 import io.millrace.quorum.OfflineMetadataLog;
-import io.millrace.quorum.SkippedTerms;
+import io.millrace.quorum.log.FirstElection;
+import io.millrace.quorum.log.SkippedTerms;
 import io.millrace.sim.InvariantViolation;
 import java.io.IOException;
 import java.util.Arrays;
@@ -78,7 +78,8 @@ public final class SimRaft {
         openLogs.values().forEach(SimMetadataLog::backOff);
     }
 
-    /// Ends the wait of a [FirstElection] for voters that will never start, in runs that are shorter than that wait.
+    /// Ends the wait of a [FirstElection] for voters that will never start, in runs that are shorter than that
+    /// wait.
     public void stopWaitingFor(IntPredicate gone) {
         isGone = gone;
     }
@@ -176,7 +177,8 @@ public final class SimRaft {
         });
     }
 
-    /// What slow disks and links add to a commit. It waits for the disk of the leader, and for the quickest majority.
+    /// What slow disks and links add to a commit. It waits for the disk of the leader, and for the quickest
+    /// majority.
     private long extraCommitNs(SimMetadataLog leader) {
         var voters = leader.branch().voters;
         long majorityNs = openLogs.values().stream()

@@ -1,9 +1,9 @@
 package io.millrace.sim.host;
 
-import io.millrace.quorum.FirstElection;
-import io.millrace.quorum.MetadataLog;
-import io.millrace.quorum.RaftTransport;
-import io.millrace.quorum.VoterStorage;
+import io.millrace.quorum.log.FirstElection;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.RaftTransport;
+import io.millrace.quorum.log.VoterStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;

@@ -3,7 +3,7 @@ package io.millrace.sim.scenario;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.logdir.Durability;
-import io.millrace.logdir.GroupCommitConfig;
+import io.millrace.logdir.commit.GroupCommitConfig;
 import java.util.random.RandomGenerator;
 
 /// Configures a [CrashScenario].

@@ -6,7 +6,7 @@ import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
-import io.millrace.logdir.GroupCommitConfig;
+import io.millrace.logdir.commit.GroupCommitConfig;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;

@@ -2,11 +2,11 @@ package io.millrace.sim.scenario;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.rpc.DurableOffset;
-import io.millrace.rpc.FetchPosition;
-import io.millrace.rpc.FetchResult;
-import io.millrace.rpc.FetchedPartition;
-import io.millrace.rpc.LeaderEndpoint;
+import io.millrace.rpc.replication.DurableOffset;
+import io.millrace.rpc.replication.FetchPosition;
+import io.millrace.rpc.replication.FetchResult;
+import io.millrace.rpc.replication.FetchedPartition;
+import io.millrace.rpc.replication.LeaderEndpoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

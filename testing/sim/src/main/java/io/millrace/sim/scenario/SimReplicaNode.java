@@ -23,7 +23,7 @@ import io.millrace.replica.maintenance.ScrubScheduler;
 import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.replica.validation.RecordScannerPool;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.rpc.LeaderEndpoint;
+import io.millrace.rpc.replication.LeaderEndpoint;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.SimCrash;
 import io.millrace.sim.SimDisk;
@@ -214,8 +214,8 @@ final class SimReplicaNode implements Peers {
     }
 
     /// Corrupts the records of a random batch. Batch headers stay intact, because recovery trusts them below the
-    /// durable end offset. So do records that are not committed: nobody can restore them if this is the leader, and
-    /// the only replica that has them.
+    /// durable end offset. So do records that are not committed: nobody can restore them if this is the leader,
+    /// and the only replica that has them.
     void corruptDisk() {
         if (!isAlive() || !cluster.corruptsData(this)) return;
         disk.setTooManyOpenFiles(false);

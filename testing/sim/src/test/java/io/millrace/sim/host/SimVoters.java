@@ -1,8 +1,8 @@
 package io.millrace.sim.host;
 
-import io.millrace.quorum.MetadataLog;
-import io.millrace.quorum.RaftTransport;
 import io.millrace.quorum.VotersEnvironment;
+import io.millrace.quorum.log.MetadataLog;
+import io.millrace.quorum.log.RaftTransport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -34,13 +34,13 @@ class ClusterMutationTest {
                 new Mutation(
                         "acknowledge before the sync",
                         "R2 R9 R1",
-                        "logdir.CommitWriter",
+                        "logdir.commit.CommitWriter",
                         "commit",
                         new RemoveCall("sync")),
                 new Mutation(
                         "acknowledge a commit that a loop has not written",
                         "R2 R9 R1",
-                        "logdir.WriteAheadLog",
+                        "logdir.commit.WriteAheadLog",
                         "writeFrame",
                         new RemoveCall("flush")),
                 new Mutation(
@@ -181,7 +181,7 @@ class ClusterMutationTest {
                 new Mutation(
                         "delete all committed records on followers",
                         "R9",
-                        "rpc.FetchedPartition",
+                        "rpc.replication.FetchedPartition",
                         "logStartOffset",
                         new CallInstead("highWatermark")),
                 new Mutation(

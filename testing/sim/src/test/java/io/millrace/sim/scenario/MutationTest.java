@@ -24,23 +24,23 @@ class MutationTest {
                         "durableEnd",
                         new CallInstead("writtenEnd")),
                 new Mutation(
-                        "acknowledge before the sync", "R1", "logdir.CommitWriter", "commit", new RemoveCall("sync")),
+                        "acknowledge before the sync", "R1", "logdir.commit.CommitWriter", "commit", new RemoveCall("sync")),
                 new Mutation(
                         "do not sync segments that are not in the write-ahead log",
                         "R1 R13",
-                        "logdir.SegmentSync",
+                        "logdir.commit.SegmentSync",
                         "syncBatches",
                         new EmptyBody()),
                 new Mutation(
                         "do not sync the directory of new segments",
                         "R1 R13",
-                        "logdir.SegmentSync",
+                        "logdir.commit.SegmentSync",
                         "syncBatches",
                         new RemoveCall("syncDirectory")),
                 new Mutation(
                         "reuse the write-ahead log before the segments are synced",
                         "R1 R13",
-                        "logdir.WalReclaimer",
+                        "logdir.commit.WalReclaimer",
                         "syncNext",
                         new RemoveCall("syncFiles")),
                 new Mutation("continue after a failed sync", "R15", "disk.LogDirHealth", "fail", new EmptyBody()),
@@ -53,7 +53,7 @@ class MutationTest {
                 new Mutation(
                         "accept write-ahead log frames with a wrong checksum",
                         "R1 R3",
-                        "logdir.WalFrame",
+                        "logdir.commit.WalFrame",
                         "isValid",
                         new ReturnValue(true)),
                 new Mutation(
@@ -77,19 +77,19 @@ class MutationTest {
                 new Mutation(
                         "do not record truncated and deleted logs in the write-ahead log",
                         "R3 R13",
-                        "logdir.LogCommitState",
+                        "logdir.commit.LogCommitState",
                         "hasWalEntries",
                         new ReturnValue(false)),
                 new Mutation(
                         "apply the write-ahead log to another topic",
                         "R12 R1",
-                        "logdir.WalReplay",
+                        "logdir.commit.WalReplay",
                         "isNeeded",
                         new ReturnValue(true)),
                 new Mutation(
                         "do not sync the segments that the write-ahead log restored",
                         "R1 R13",
-                        "logdir.WalReplay",
+                        "logdir.commit.WalReplay",
                         "syncChangedSegments",
                         new EmptyBody()),
                 new Mutation(

@@ -1,0 +1,5 @@
+/// # disk.local: tests
+@NullMarked
+package io.millrace.disk.local;
+
+import org.jspecify.annotations.NullMarked;

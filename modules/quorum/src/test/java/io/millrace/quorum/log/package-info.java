@@ -1,0 +1,5 @@
+/// # quorum.log: tests
+@NullMarked
+package io.millrace.quorum.log;
+
+import org.jspecify.annotations.NullMarked;

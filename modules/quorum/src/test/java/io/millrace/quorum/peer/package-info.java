@@ -1,0 +1,5 @@
+/// # quorum.peer: tests
+@NullMarked
+package io.millrace.quorum.peer;
+
+import org.jspecify.annotations.NullMarked;
