@@ -5,8 +5,8 @@ import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
-import io.millrace.sim.workload.GroupChecker;
 import io.millrace.sim.workload.Timers;
+import io.millrace.sim.workload.group.GroupChecker;
 import java.util.Map;
 
 /// The settings of the coordinators of a simulated node.

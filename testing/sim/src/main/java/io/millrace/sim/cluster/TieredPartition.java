@@ -7,7 +7,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.store.SimBucket;
 import io.millrace.sim.store.StoreRequest;
-import io.millrace.sim.workload.TieredWorkloads;
+import io.millrace.sim.workload.mix.TieredWorkloads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.sim.workload.TieredWorkloads.Mix;
 import io.millrace.sim.workload.Timers;
+import io.millrace.sim.workload.mix.TieredWorkloads.Mix;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.List;

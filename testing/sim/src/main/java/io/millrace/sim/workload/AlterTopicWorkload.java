@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// An administrator that adds partitions to a topic and changes its configs, one request at a time. Each change
 /// is retried until it succeeds.
-final class AlterTopicWorkload extends PeriodicWorkload {
+public final class AlterTopicWorkload extends PeriodicWorkload {
 
     private static final int CREATE_PARTITIONS = 3;
 
@@ -24,7 +24,7 @@ final class AlterTopicWorkload extends PeriodicWorkload {
     private static final Set<Errors> RETRIABLE =
             Set.of(Errors.REQUEST_TIMED_OUT, Errors.NOT_CONTROLLER, Errors.INVALID_REPLICATION_FACTOR);
 
-    AlterTopicWorkload(WorkloadContext context, TopicHistory history) {
+    public AlterTopicWorkload(WorkloadContext context, TopicHistory history) {
         super(context, history, MAX_PAUSE_MS);
     }
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// A client's cached metadata: topic ids, and the leader and leader epoch of each partition.
-final class ClientMetadata {
+public final class ClientMetadata {
 
     private static final int METADATA = 12;
     private static final int REQUEST_TIMEOUT_MS = 1_000;
@@ -28,10 +28,9 @@ final class ClientMetadata {
     /// A topic as a Metadata response described it.
     ///
     /// @param leaders the partitions that have a leader
-    record Topic(Uuid id, Map<Integer, Leader> leaders) {
+    public record Topic(Uuid id, Map<Integer, Leader> leaders) {
 
-        @Nullable
-        InetSocketAddress leaderAddress(int partition) {
+        public @Nullable InetSocketAddress leaderAddress(int partition) {
             var leader = leaders.get(partition);
             return leader == null ? null : leader.address();
         }
@@ -43,7 +42,7 @@ final class ClientMetadata {
         }
     }
 
-    record Leader(InetSocketAddress address, int epoch) {}
+    public record Leader(InetSocketAddress address, int epoch) {}
 
     private final SimKafkaClient client;
     private final Map<String, Topic> cached = new HashMap<>();
@@ -54,7 +53,7 @@ final class ClientMetadata {
     }
 
     /// The metadata of a topic. Unless cached, it is requested until a node returns it.
-    Promise<Topic> topic(String name) {
+    public Promise<Topic> topic(String name) {
         var known = cached.get(name);
         if (known != null) return Promise.completed(known);
         var before = pending.get(name);
@@ -66,7 +65,7 @@ final class ClientMetadata {
     }
 
     /// Removes a topic from the cache, because its metadata may be stale.
-    void invalidate(String name) {
+    public void invalidate(String name) {
         cached.remove(name);
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Consumes all partitions of a topic from the beginning. At the end of the run it reads everything once more,
 /// to find out which records were retained.
-final class ConsumeWorkload implements Workload {
+public final class ConsumeWorkload implements Workload {
 
     private static final long MAX_STALENESS_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -20,7 +20,7 @@ final class ConsumeWorkload implements Workload {
     private final List<PartitionReader> readers = new ArrayList<>();
     private boolean isFinishing;
 
-    ConsumeWorkload(WorkloadContext context, TopicHistory history) {
+    public ConsumeWorkload(WorkloadContext context, TopicHistory history) {
         this.client = context.newClient();
         this.history = history;
         this.historyClient = history.registerClient("reader");

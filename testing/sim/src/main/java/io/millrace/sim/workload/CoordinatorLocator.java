@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the coordinator of a group or transactional id for one client, and sends requests to it. Runs on the
 /// client's event loop.
-final class CoordinatorLocator {
+public final class CoordinatorLocator {
 
     private static final int FIND_COORDINATOR = 6;
     private static final int REQUEST_TIMEOUT_MS = 3_000;
@@ -24,7 +24,7 @@ final class CoordinatorLocator {
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// Errors after which the client must look up the coordinator again.
-    static final Set<Errors> COORDINATOR_CHANGED =
+    public static final Set<Errors> COORDINATOR_CHANGED =
             Set.of(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE, Errors.REQUEST_TIMED_OUT);
 
     private static final RetriableErrors RETRIABLE = RetriableErrors.of(Errors.COORDINATOR_NOT_AVAILABLE);
@@ -38,7 +38,7 @@ final class CoordinatorLocator {
     private int cancellations;
 
     /// Creates the locator of a group's coordinator.
-    CoordinatorLocator(SimKafkaClient client, String group) {
+    public CoordinatorLocator(SimKafkaClient client, String group) {
         this(client, GROUP, group);
     }
 
@@ -48,13 +48,13 @@ final class CoordinatorLocator {
         this.key = key;
     }
 
-    static CoordinatorLocator forTransactionalId(SimKafkaClient client, String transactionalId) {
+    public static CoordinatorLocator forTransactionalId(SimKafkaClient client, String transactionalId) {
         return new CoordinatorLocator(client, TRANSACTIONS, transactionalId);
     }
 
     /// Sends a request to the coordinator, after looking it up if necessary. The promise completes empty when
     /// there was no response in time, or when the caller stopped during the lookup.
-    <T extends ApiMessage> Promise<Optional<T>> send(ApiMessage request, int version, int timeoutMs) {
+    public <T extends ApiMessage> Promise<Optional<T>> send(ApiMessage request, int version, int timeoutMs) {
         int cancellationsBefore = cancellations;
         return find().flatMap(found -> {
             if (cancellationsBefore != cancellations) return Promise.completed(Optional.empty());
@@ -66,12 +66,12 @@ final class CoordinatorLocator {
     }
 
     /// The caller has stopped: requests that still wait for the lookup are dropped.
-    void cancelPending() {
+    public void cancelPending() {
         cancellations++;
     }
 
     /// Forgets the coordinator, so that the next request looks it up again.
-    void invalidate() {
+    public void invalidate() {
         coordinator = null;
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// An idempotent producer writes to a topic with delays. Its batches mix delayed records, plain records, and
 /// cancellations of the key that it uses next. A consumer must get each record at most once, and those that were
 /// acknowledged for certain: only a cancellation that is applied twice would find a record.
-final class DelayedRecordsWorkload implements Workload {
+public final class DelayedRecordsWorkload implements Workload {
 
     private static final int MAX_DELAY_MS = 4_000;
     private static final int MAX_PARTITIONS = 3;
@@ -45,7 +45,7 @@ final class DelayedRecordsWorkload implements Workload {
     private long lastReadNs;
     private boolean isFinishing;
 
-    DelayedRecordsWorkload(WorkloadContext context) {
+    public DelayedRecordsWorkload(WorkloadContext context) {
         this.context = context;
         this.client = context.newClient();
         this.thinkMs = 5 + client.random().nextInt(200);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes old records of random partitions periodically.
-final class DeleteRecordsWorkload extends PeriodicWorkload {
+public final class DeleteRecordsWorkload extends PeriodicWorkload {
 
     private static final int DELETE_RECORDS = 2;
     private static final int REQUEST_TIMEOUT_MS = 2_000;
@@ -28,11 +28,11 @@ final class DeleteRecordsWorkload extends PeriodicWorkload {
             Errors.KAFKA_STORAGE_ERROR,
             Errors.OFFSET_OUT_OF_RANGE); // a new leader does not know yet how much is committed
 
-    DeleteRecordsWorkload(WorkloadContext context, TopicHistory history) {
+    public DeleteRecordsWorkload(WorkloadContext context, TopicHistory history) {
         this(context, history, MAX_PAUSE_MS);
     }
 
-    DeleteRecordsWorkload(WorkloadContext context, TopicHistory history, int maxPauseMs) {
+    public DeleteRecordsWorkload(WorkloadContext context, TopicHistory history, int maxPauseMs) {
         super(context, history, maxPauseMs);
     }
 

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// An idempotent producer that writes to all partitions of a topic, and expects no lasting error. Runs on the
 /// client's event loop.
-final class IdempotentWriter implements PartitionProducer.Callback {
+public final class IdempotentWriter implements PartitionProducer.Callback {
     private static final int INIT_PRODUCER_ID = 4;
     private static final int RESPONSE_TIMEOUT_MS = 1_500;
     private static final int RETRY_DELAY_MS = 50;
@@ -25,14 +25,14 @@ final class IdempotentWriter implements PartitionProducer.Callback {
     private final List<PartitionProducer> producers = new ArrayList<>();
 
     /// @param onAcknowledged gets the ids of a batch's records, and its base offset
-    IdempotentWriter(SimKafkaClient client, RecordWriter writer, ObjLongConsumer<List<Long>> onAcknowledged) {
+    public IdempotentWriter(SimKafkaClient client, RecordWriter writer, ObjLongConsumer<List<Long>> onAcknowledged) {
         this.client = client;
         this.writer = writer;
         this.onAcknowledged = onAcknowledged;
     }
 
     /// Gets a producer id, and then runs `onReady`.
-    void start(Runnable onReady) {
+    public void start(Runnable onReady) {
         var request = new InitProducerIdRequestData()
                 .setTransactionalId(null)
                 .setTransactionTimeoutMs(60_000)
@@ -54,7 +54,7 @@ final class IdempotentWriter implements PartitionProducer.Callback {
     }
 
     /// Sends a batch to a random partition, unless that has many unacknowledged batches.
-    void sendBatch() {
+    public void sendBatch() {
         var producer = producers.get(client.random().nextInt(producers.size()));
         if (producer.unacknowledged() < MAX_UNACKNOWLEDGED) producer.send(writer.randomBatchSize());
     }
@@ -65,7 +65,7 @@ final class IdempotentWriter implements PartitionProducer.Callback {
     }
 
     /// Whether it has started, and all batches are acknowledged.
-    boolean isDone() {
+    public boolean isDone() {
         return !producers.isEmpty() && producers.stream().allMatch(producer -> producer.unacknowledged() == 0);
     }
 

@@ -22,7 +22,7 @@ public final class LossyTopicWorkload implements Workload {
     private int finishedCount;
     private boolean isFinishing;
 
-    LossyTopicWorkload(WorkloadContext context) {
+    public LossyTopicWorkload(WorkloadContext context) {
         this.client = context.newClient();
     }
 

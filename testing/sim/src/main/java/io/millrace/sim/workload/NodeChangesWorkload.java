@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// An administrator that cordons, drains, replaces and removes nodes, as `millrace node` does. A removal that has
 /// begun is completed, and nothing is cordoned or drained at the end.
-final class NodeChangesWorkload implements Workload {
+public final class NodeChangesWorkload implements Workload {
 
     private static final int ALTER_CONFIGS = 1;
     private static final int UNREGISTER = 0;
@@ -49,7 +49,7 @@ final class NodeChangesWorkload implements Workload {
     private boolean isFinishing;
     private boolean isFinished;
 
-    NodeChangesWorkload(WorkloadContext context) {
+    public NodeChangesWorkload(WorkloadContext context) {
         this.client = context.newClient();
         this.maxPauseMs = 500 + client.random().nextInt(10_000);
         for (int id = 1; id <= client.nodes().size(); id++) nodes.add(id);

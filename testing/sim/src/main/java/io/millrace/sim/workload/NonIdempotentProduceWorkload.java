@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A producer without idempotence and with limited retries. A batch that it resends may be stored twice, but
 /// one that was refused each time must not be stored at all. It also sends invalid batches now and then, which
 /// must be refused.
-final class NonIdempotentProduceWorkload implements Workload {
+public final class NonIdempotentProduceWorkload implements Workload {
 
     private static final int PRODUCE = 13;
     private static final int MAX_IN_FLIGHT = 10;
@@ -57,7 +57,7 @@ final class NonIdempotentProduceWorkload implements Workload {
     private int inFlight;
     private boolean isFinishing;
 
-    NonIdempotentProduceWorkload(WorkloadContext context, TopicHistory history) {
+    public NonIdempotentProduceWorkload(WorkloadContext context, TopicHistory history) {
         this.client = context.newClient();
         this.history = history;
         this.writer = new RecordWriter(client, history, "plain producer");

@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches one partition from a given offset on, as a Kafka consumer does. Runs on the client's event loop.
-final class PartitionCursor {
+public final class PartitionCursor {
 
     private static final int FETCH = 18;
     private static final int LIST_OFFSETS = 10;
@@ -48,13 +48,13 @@ final class PartitionCursor {
     private static final RetriableErrors FETCH_ERRORS = RetriableErrors.of();
 
     /// A record that was read.
-    record Entry(long offset, long recordId) {}
+    public record Entry(long offset, long recordId) {}
 
     /// The result of one fetch.
     ///
     /// @param requestNs     when the request was sent
     /// @param highWatermark the high watermark; -1 when the response is not from the partition's leader
-    record FetchedRecords(long requestNs, long highWatermark, List<Entry> entries) {
+    public record FetchedRecords(long requestNs, long highWatermark, List<Entry> entries) {
 
         FetchedRecords withoutHighWatermark() {
             return new FetchedRecords(requestNs, -1, entries);
@@ -82,7 +82,7 @@ final class PartitionCursor {
     /// @param nextOffset the offset to start at
     /// @param sendsEpoch whether to send the current leader epoch, as newer clients do, so that a node that
     ///                   does not lead in that epoch returns an error
-    PartitionCursor(SimKafkaClient client, TopicHistory history, int partition, long nextOffset, boolean sendsEpoch) {
+    public PartitionCursor(SimKafkaClient client, TopicHistory history, int partition, long nextOffset, boolean sendsEpoch) {
         this.client = client;
         this.history = history;
         this.partition = partition;
@@ -104,12 +104,12 @@ final class PartitionCursor {
     }
 
     /// The offset to fetch next.
-    long nextOffset() {
+    public long nextOffset() {
         return nextOffset;
     }
 
     /// Fetches the next records. Empty when there was no usable response; try again later.
-    Promise<Optional<FetchedRecords>> poll() {
+    public Promise<Optional<FetchedRecords>> poll() {
         return client.metadata().topic(history.topic()).flatMap(topic -> {
             if (topic.id().equals(history.id())) return poll(topic);
             // a node that leads another topic of this name may be a follower for this one, and know only an
@@ -224,7 +224,7 @@ final class PartitionCursor {
         if (record.offset() >= nextOffset) entries.add(new Entry(record.offset(), recordId(record, partition)));
     }
 
-    static long recordId(Record record, int partition) {
+    public static long recordId(Record record, int partition) {
         var value = new byte[record.value().remaining()];
         record.value().get(value);
         return RecordId.parse(value, partition);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the batches of an idempotent producer to one partition. Up to five are in flight, and unacknowledged
 /// ones are resent in order until they succeed. Runs on the client's event loop.
-final class PartitionProducer {
+public final class PartitionProducer {
 
     /// A broker remembers only the last five batches, so no more may be in flight after an unacknowledged one.
     private static final int MAX_IN_FLIGHT = 5;
@@ -35,7 +35,7 @@ final class PartitionProducer {
             Errors.FENCED_LEADER_EPOCH);
 
     /// Receives the outcome of the batches.
-    interface Callback {
+    public interface Callback {
 
         /// The batch was acknowledged.
         void onAcknowledged(int partition, List<Long> recordIds, long baseOffset);
@@ -84,7 +84,7 @@ final class PartitionProducer {
     private String lastResponse = "nothing";
 
     /// @param sequence the sequence of the first record
-    PartitionProducer(
+    public PartitionProducer(
             SimKafkaClient client,
             RecordWriter writer,
             int partition,
@@ -103,7 +103,7 @@ final class PartitionProducer {
     /// Creates a batch of new records, and sends it as soon as the limit of batches in flight allows.
     ///
     /// @return the ids of the records
-    List<Long> send(int records) {
+    public List<Long> send(int records) {
         var batch = identity.newBatch(nextSequence);
         var recordIds = writer.addRecords(records, batch, partition, client.wallMs());
         nextSequence += records;
@@ -121,12 +121,12 @@ final class PartitionProducer {
         this.timeoutMs = timeoutMs;
     }
 
-    int nextSequence() {
+    public int nextSequence() {
         return nextSequence;
     }
 
     /// Stops sending, and ignores pending responses.
-    void stop() {
+    public void stop() {
         isClosed = true;
     }
 

@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// An idempotent producer, with one [PartitionProducer] for each partition.
-final class ProduceWorkload implements Workload, PartitionProducer.Callback {
+public final class ProduceWorkload implements Workload, PartitionProducer.Callback {
 
     private static final int INIT_PRODUCER_ID = 4;
     private static final int MAX_UNACKNOWLEDGED = 20;
@@ -27,7 +27,7 @@ final class ProduceWorkload implements Workload, PartitionProducer.Callback {
     private SimProducerId identity = new SimProducerId(RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH);
     private boolean isFinishing;
 
-    ProduceWorkload(WorkloadContext context, TopicHistory history) {
+    public ProduceWorkload(WorkloadContext context, TopicHistory history) {
         this.client = context.newClient();
         this.history = history;
         this.writer = new RecordWriter(client, history, "producer");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An administrator that moves random partitions to random nodes, those of internal topics too, and cancels some
 /// of the moves. At the end, each partition must be where its last move was to bring it.
-final class ReassignmentWorkload implements Workload {
+public final class ReassignmentWorkload implements Workload {
 
     private static final int METADATA = 12;
     private static final int REASSIGN = 1;
@@ -58,7 +58,7 @@ final class ReassignmentWorkload implements Workload {
     private boolean areAllInPlace;
 
     /// @param mustSurviveLoss whether each partition keeps so many replicas that it can do without one
-    ReassignmentWorkload(WorkloadContext context, boolean mustSurviveLoss) {
+    public ReassignmentWorkload(WorkloadContext context, boolean mustSurviveLoss) {
         this.minReplicas = mustSurviveLoss ? MIN_REPLICAS_IF_DISKS_ARE_LOST : 1;
         this.client = context.newClient();
         this.maxPauseMs = 100 + client.random().nextInt(5_000);

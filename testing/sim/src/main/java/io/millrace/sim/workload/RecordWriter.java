@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Creates the records of one producer for one topic. Each record has a unique id, by which it is recognised
 /// when it is read. Reports to the [TopicHistory] what was sent, acknowledged or refused.
-final class RecordWriter {
+public final class RecordWriter {
 
     private static final int MAX_RECORDS = 4;
     private static final int MAX_FILLER_BYTES = 60;
@@ -24,12 +24,12 @@ final class RecordWriter {
     private Decorator decorator = (_, _, record) -> record;
 
     /// Changes the records before they are sent.
-    interface Decorator {
+    public interface Decorator {
         LogRecord decorate(long recordId, int partition, LogRecord record);
     }
 
     /// @param name the producer's name in messages, without its number
-    RecordWriter(SimKafkaClient client, TopicHistory history, String name) {
+    public RecordWriter(SimKafkaClient client, TopicHistory history, String name) {
         this.client = client;
         this.history = history;
         this.producerNumber = client.simulation().nextProducerNumber();
@@ -41,23 +41,23 @@ final class RecordWriter {
         return producerNumber;
     }
 
-    TopicHistory history() {
+    public TopicHistory history() {
         return history;
     }
 
-    void setDecorator(Decorator decorator) {
+    public void setDecorator(Decorator decorator) {
         this.decorator = decorator;
     }
 
     /// Must be called before the first record is written.
     ///
     /// @param isIdempotent whether records must be stored at most once, and in order
-    void start(boolean isIdempotent) {
+    public void start(boolean isIdempotent) {
         history.addEvent(historyClient, new Event.ProducerStarted(client.nowNs(), producerNumber, isIdempotent));
     }
 
     /// A random number of records for one batch.
-    int randomBatchSize() {
+    public int randomBatchSize() {
         return 1 + client.random().nextInt(MAX_RECORDS);
     }
 
@@ -81,7 +81,7 @@ final class RecordWriter {
     /// The records were acknowledged, so they must not be lost.
     ///
     /// @param baseOffset the offset of the first one; -1 when the response had none
-    void onAcknowledged(int partition, List<Long> recordIds, long baseOffset) {
+    public void onAcknowledged(int partition, List<Long> recordIds, long baseOffset) {
         long offset = baseOffset;
         for (long recordId : recordIds)
             history.addEvent(
@@ -90,7 +90,7 @@ final class RecordWriter {
     }
 
     /// The records were refused, so they must never appear.
-    void onRefused(int partition, List<Long> recordIds) {
+    public void onRefused(int partition, List<Long> recordIds) {
         for (long recordId : recordIds)
             history.addEvent(historyClient, new Event.Refused(client.nowNs(), partition, recordId));
     }

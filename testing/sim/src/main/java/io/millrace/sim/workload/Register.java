@@ -8,12 +8,12 @@ import java.util.List;
 ///
 /// A read may return the value of any write that had started, unless a later write was certainly complete
 /// before the read.
-final class Register<V> {
+public final class Register<V> {
 
     private static final long NEVER = Long.MAX_VALUE;
 
     /// A write. Its end is [#NEVER] until it is acknowledged.
-    static final class Write {
+    public static final class Write {
         private final Object value;
         private final long startNs;
         private long endNs = NEVER;
@@ -27,27 +27,27 @@ final class Register<V> {
     private final List<Write> writes = new ArrayList<>();
 
     /// @param initial the initial value
-    Register(V initial) {
+    public Register(V initial) {
         startWrite(initial, Long.MIN_VALUE).endNs = Long.MIN_VALUE;
     }
 
-    Write startWrite(V value, long nowNs) {
+    public Write startWrite(V value, long nowNs) {
         var write = new Write(value, nowNs);
         writes.add(write);
         return write;
     }
 
-    void onAcknowledged(Write write, long nowNs) {
+    public void onAcknowledged(Write write, long nowNs) {
         write.endNs = nowNs;
     }
 
     /// The write failed, so it must never be visible.
-    void onRefused(Write write) {
+    public void onRefused(Write write) {
         writes.remove(write);
     }
 
     /// Whether `value` is a valid result of a read that was sent at `requestNs` and answered at `responseNs`.
-    boolean isValidRead(V value, long requestNs, long responseNs) {
+    public boolean isValidRead(V value, long requestNs, long responseNs) {
         long lastStartNs = Long.MIN_VALUE;
         for (var write : writes) if (write.endNs < requestNs) lastStartNs = Math.max(lastStartNs, write.startNs);
         for (var write : writes)

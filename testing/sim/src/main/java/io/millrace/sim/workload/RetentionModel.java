@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Knows which records of a topic may be gone: deleted by a request, older than the retention time, or replaced
 /// by a later record with the same key.
-final class RetentionModel {
+public final class RetentionModel {
 
     private static final int KEY_COUNT = 25;
 
@@ -72,7 +72,7 @@ final class RetentionModel {
     }
 
     /// When the record at an offset was sent; 0 if that is not known.
-    long sentNs(int partition, long offset) {
+    public long sentNs(int partition, long offset) {
         var recordId =
                 recordIds.getOrDefault(partition, Collections.emptySortedMap()).get(offset);
         return recordId == null ? 0 : sentNs.getOrDefault(recordId, 0L);
@@ -101,7 +101,7 @@ final class RetentionModel {
     }
 
     /// Whether the topic may delete any records.
-    boolean mayDelete() {
+    public boolean mayDelete() {
         return allowsAnyStart || isCompacted || retentionNs < Long.MAX_VALUE || !deletedBefore.isEmpty();
     }
 

@@ -7,14 +7,14 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The errors after which a client retries a request. Kafka's clients would fail or retry forever after any
 /// other error, so that violates P3.
-record RetriableErrors(Set<Errors> codes) {
+public record RetriableErrors(Set<Errors> codes) {
 
-    static RetriableErrors of(Errors... codes) {
+    public static RetriableErrors of(Errors... codes) {
         return new RetriableErrors(Set.of(codes));
     }
 
     /// Adds other errors.
-    RetriableErrors plus(Set<Errors> others) {
+    public RetriableErrors plus(Set<Errors> others) {
         var all = EnumSet.copyOf(codes);
         all.addAll(others);
         return new RetriableErrors(all);
@@ -23,7 +23,7 @@ record RetriableErrors(Set<Errors> codes) {
     /// Whether the client must retry. False when there is no error.
     ///
     /// @param caller the client, for the message
-    boolean mustRetry(Errors code, Object caller) {
+    public boolean mustRetry(Errors code, Object caller) {
         if (code == Errors.NONE) return false;
         if (codes.contains(code)) return true;
         throw new InvariantViolation("P3", "%s got the error %s".formatted(caller, code));

@@ -64,7 +64,7 @@ public final class SimKafkaClient {
         loop.schedule(TimeUnit.MILLISECONDS.toNanos(ms), work);
     }
 
-    SplittableRandom random() {
+    public SplittableRandom random() {
         return random;
     }
 
@@ -73,13 +73,13 @@ public final class SimKafkaClient {
     }
 
     /// Pauses the client's process.
-    void pause(int ms) {
+    public void pause(int ms) {
         process.setPaused(true);
         simulation().eventQueue().schedule(TimeUnit.MILLISECONDS.toNanos(ms), () -> process.setPaused(false));
     }
 
     /// The simulation's time, which the histories use.
-    long nowNs() {
+    public long nowNs() {
         return simulation().eventQueue().nowNs();
     }
 
@@ -88,16 +88,16 @@ public final class SimKafkaClient {
         return process.host().clock().wallMs();
     }
 
-    ClientMetadata metadata() {
+    public ClientMetadata metadata() {
         return metadata;
     }
 
     /// From now on, delays some requests of these APIs.
-    void delayRequests(Set<ApiKeys> apis) {
+    public void delayRequests(Set<ApiKeys> apis) {
         delayedRequests = new LateRequests(process, apis);
     }
 
-    List<InetSocketAddress> nodes() {
+    public List<InetSocketAddress> nodes() {
         return nodes;
     }
 

@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// Writes and deletes keys of a compacted topic for one client, one batch at a time. The keys drift, so the last record
 /// of a key stays the last, and what a replica has missed is not overwritten.
-final class TableWriter {
+public final class TableWriter {
 
     private static final int RESPONSE_TIMEOUT_MS = 1_500;
     private static final int MAX_RECORDS = 3;
@@ -34,29 +34,29 @@ final class TableWriter {
             Errors.CONCURRENT_TRANSACTIONS);
 
     /// A batch that can be sent any number of times.
-    record Batch(SimProducerId producer, int partition, int recordCount, ByteBuffer bytes) {}
+    public record Batch(SimProducerId producer, int partition, int recordCount, ByteBuffer bytes) {}
 
     /// The first response that is not a reason to retry.
     ///
     /// @param offset of the batch; -1 if the response does not say
-    record Result(Errors code, long offset) {}
+    public record Result(Errors code, long offset) {}
 
     private final SimKafkaClient client;
     private final TopicSpec topic;
     private final Uuid topicId;
 
-    TableWriter(SimKafkaClient client, TopicSpec topic, Uuid topicId) {
+    public TableWriter(SimKafkaClient client, TopicSpec topic, Uuid topicId) {
         this.client = client;
         this.topic = topic;
         this.topicId = topicId;
     }
 
-    int randomPartition() {
+    public int randomPartition() {
         return client.random().nextInt(topic.partitions());
     }
 
     /// A batch of values and tombstones.
-    Batch newBatch(SimProducerId producer, int partition, int sequence) {
+    public Batch newBatch(SimProducerId producer, int partition, int sequence) {
         var random = client.random();
         var builder = producer.newBatch(sequence);
         int count = 1 + random.nextInt(MAX_RECORDS);
@@ -73,7 +73,7 @@ final class TableWriter {
     }
 
     /// Sends a batch until it is acknowledged or refused for good.
-    Promise<Result> send(Batch batch) {
+    public Promise<Result> send(Batch batch) {
         var result = new Promise<Result>();
         send(batch, result);
         return result;

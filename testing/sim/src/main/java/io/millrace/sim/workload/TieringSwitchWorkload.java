@@ -4,14 +4,14 @@ import io.millrace.config.TopicSettings;
 
 /// An administrator that switches the uploads of a topic off and on again; or its tiering, if the topic allows
 /// that its objects are deleted then.
-final class TieringSwitchWorkload extends PeriodicWorkload {
+public final class TieringSwitchWorkload extends PeriodicWorkload {
 
     private static final int MAX_PAUSE_MS = 3_000;
 
     private final boolean deletesObjects;
     private boolean isOn = true;
 
-    TieringSwitchWorkload(WorkloadContext context, TopicHistory history) {
+    public TieringSwitchWorkload(WorkloadContext context, TopicHistory history) {
         super(context, history, MAX_PAUSE_MS);
         this.deletesObjects = history.spec().settings().containsKey(TopicSettings.REMOTE_DELETE_ON_DISABLE.name());
     }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /// Writes one record after the other to a partition with `acks=all`, and checks the [WriteDeadlines]. Like a client
 /// with default settings, it waits long for a node that holds its request.
-final class TimedWrites implements Workload {
+public final class TimedWrites implements Workload {
 
     private static final int REQUEST_TIMEOUT_MS = 30_000;
     private static final int INTERVAL_MS = 250;
@@ -53,7 +53,7 @@ final class TimedWrites implements Workload {
     }
 
     /// A topic with up to three replicas, and one or three partitions.
-    static Workload ofNewTopic(WorkloadContext context, WriteDeadlines deadlines) {
+    public static Workload ofNewTopic(WorkloadContext context, WriteDeadlines deadlines) {
         int replicas = context.isGrowing() ? TopicSpec.DEFAULT_REPLICAS : 3;
         var spec = new TopicSpec("timed", context.random().nextInt(3) == 0 ? 1 : 3, replicas, new TreeMap<>());
         var factories = new ArrayList<TopicWorkload.WorkloadFactory>();

@@ -20,7 +20,7 @@ public record Timers(long producerIdMs, long transactionalIdMs, long offsetsMs, 
             new Timers(TimeUnit.DAYS.toMillis(1), TimeUnit.DAYS.toMillis(7), TimeUnit.MINUTES.toMillis(15), Map.of());
 
     /// The longest of the three times of [#drawShort].
-    static final int MAX_SHORT_MS = 6_000;
+    public static final int MAX_SHORT_MS = 6_000;
 
     private static final List<Integer> IDLE_TIMES_MS = List.of(10_000, 0, 300, 5, -1, 30);
 
@@ -58,7 +58,7 @@ public record Timers(long producerIdMs, long transactionalIdMs, long offsetsMs, 
     }
 
     /// Whether a timer of `ms` that was started at `sinceNs` or later may have expired at `nowNs`.
-    static boolean mayHavePassed(long ms, long sinceNs, long nowNs) {
+    public static boolean mayHavePassed(long ms, long sinceNs, long nowNs) {
         return TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs) * CLOCK_TOLERANCE + 1 >= ms;
     }
 }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Creates and deletes topics, and retries until that succeeds. Runs on the client's event loop.
-final class TopicAdmin {
+public final class TopicAdmin {
 
     private static final int CREATE_TOPICS = 7;
     private static final int DELETE_TOPICS = 6;
@@ -38,16 +38,16 @@ final class TopicAdmin {
     /// The number of unanswered CreateTopics requests for each name: any of them may still be executed.
     private final Map<String, Integer> unanswered = new HashMap<>();
 
-    TopicAdmin(SimKafkaClient client) {
+    public TopicAdmin(SimKafkaClient client) {
         this.client = client;
     }
 
-    SimKafkaClient client() {
+    public SimKafkaClient client() {
         return client;
     }
 
     /// Creates a topic and completes with its id. No other client may create a topic of that name.
-    Promise<Uuid> create(TopicSpec spec) {
+    public Promise<Uuid> create(TopicSpec spec) {
         var created = new Promise<Uuid>();
         create(spec, created);
         return created;
@@ -69,7 +69,7 @@ final class TopicAdmin {
     }
 
     /// Deletes a topic; completes when it is gone.
-    Promise<Boolean> delete(TopicSpec spec, Uuid id) {
+    public Promise<Boolean> delete(TopicSpec spec, Uuid id) {
         var deleted = new Promise<Boolean>();
         delete(spec, id, false, deleted);
         return deleted;

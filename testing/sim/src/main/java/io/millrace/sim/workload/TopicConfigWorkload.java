@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.Errors;
 
 /// Checks at the end of the run that no acknowledged config change of a topic was lost (M1).
-final class TopicConfigWorkload implements Workload {
+public final class TopicConfigWorkload implements Workload {
 
     private static final int DESCRIBE_CONFIGS = 4;
     private static final int REQUEST_TIMEOUT_MS = 2_000;
@@ -25,7 +25,7 @@ final class TopicConfigWorkload implements Workload {
     private long finishNs;
     private boolean isFinished;
 
-    TopicConfigWorkload(WorkloadContext context, TopicHistory history) {
+    public TopicConfigWorkload(WorkloadContext context, TopicHistory history) {
         this.client = context.newClient();
         this.history = history;
     }

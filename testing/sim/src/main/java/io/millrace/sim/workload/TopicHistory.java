@@ -16,10 +16,10 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /// Records what all clients of one topic have sent and received, and checks it as it happens.
-final class TopicHistory {
+public final class TopicHistory {
 
     /// The position of a record.
-    record RecordPosition(int partition, long offset) {}
+    public record RecordPosition(int partition, long offset) {}
 
     /// Everything below offset `before` was deleted by `acknowledgedNs`.
     private record Deletion(long before, long acknowledgedNs) {}
@@ -45,7 +45,7 @@ final class TopicHistory {
     private boolean isClosed;
 
     /// @param id the id of the topic, which exists
-    TopicHistory(SimulationContext simulation, TopicSpec spec, Uuid id) {
+    public TopicHistory(SimulationContext simulation, TopicSpec spec, Uuid id) {
         this.simulation = simulation;
         this.spec = spec;
         this.retentionModel = new RetentionModel(spec);
@@ -56,28 +56,28 @@ final class TopicHistory {
         this.checker = new Checker(findings, clientNames);
     }
 
-    TopicSpec spec() {
+    public TopicSpec spec() {
         return spec;
     }
 
-    SimulationContext simulation() {
+    public SimulationContext simulation() {
         return simulation;
     }
 
-    String topic() {
+    public String topic() {
         return spec.name();
     }
 
-    Uuid id() {
+    public Uuid id() {
         return id;
     }
 
-    int partitions() {
+    public int partitions() {
         return partitions;
     }
 
     /// Registers a client; returns its number for [#addEvent].
-    int registerClient(String name) {
+    public int registerClient(String name) {
         clientNames.add(name);
         return clientNames.size() - 1;
     }
@@ -88,16 +88,16 @@ final class TopicHistory {
     }
 
     /// From now on consumers read with `read_committed`.
-    void enableTransactions() {
+    public void enableTransactions() {
         hasTransactions = true;
     }
 
-    boolean hasTransactions() {
+    public boolean hasTransactions() {
         return hasTransactions;
     }
 
     /// Other topics have the same name before or after this one, so requests by name may reach one of them.
-    void setNameShared() {
+    public void setNameShared() {
         isNameShared = true;
     }
 
@@ -106,22 +106,22 @@ final class TopicHistory {
     }
 
     /// The deletion of the topic was requested. Its clients go on for a while.
-    void onDeletionRequested() {
+    public void onDeletionRequested() {
         isDeletionRequested = true;
     }
 
-    boolean isDeletionRequested() {
+    public boolean isDeletionRequested() {
         return isDeletionRequested;
     }
 
     /// The topic was deleted, and its clients have stopped.
-    void close() {
+    public void close() {
         isClosed = true;
         closeListeners.forEach(Runnable::run);
     }
 
     /// Runs `action` when the topic is deleted.
-    void onClose(Runnable action) {
+    public void onClose(Runnable action) {
         closeListeners.add(action);
     }
 
@@ -130,16 +130,16 @@ final class TopicHistory {
     }
 
     /// The offset after the last record that a client has read or written.
-    long endOffset(int partition) {
+    public long endOffset(int partition) {
         return endOffsets.getOrDefault(partition, 0L);
     }
 
     /// The same for all partitions with records.
-    Map<Integer, Long> endOffsets() {
+    public Map<Integer, Long> endOffsets() {
         return Map.copyOf(endOffsets);
     }
 
-    void addEvent(int client, Event event) {
+    public void addEvent(int client, Event event) {
         if (isClosed) return;
         if (event instanceof Event.Acked(var _, int partition, var _, long offset))
             endOffsets.merge(partition, offset + 1, Math::max);
@@ -160,12 +160,12 @@ final class TopicHistory {
     }
 
     /// Which records may be deleted.
-    RetentionModel retentionModel() {
+    public RetentionModel retentionModel() {
         return retentionModel;
     }
 
     /// Whether a consumer may have missed this record because a replica has deleted it.
-    boolean mayBeDeleted(RecordPosition position) {
+    public boolean mayBeDeleted(RecordPosition position) {
         return retentionModel.mayBeGone(
                 position.partition(), position.offset(), simulation.eventQueue().nowNs());
     }
@@ -188,17 +188,17 @@ final class TopicHistory {
     }
 
     /// Whether the topic has the record at the end of the run.
-    boolean hasRecord(long recordId) {
+    public boolean hasRecord(long recordId) {
         return retainedIds.contains(recordId);
     }
 
     /// The positions of all records at the end of the run.
-    Set<RecordPosition> positions() {
+    public Set<RecordPosition> positions() {
         return Collections.unmodifiableSet(positions);
     }
 
     /// Runs `check` after the last event.
-    void addFinalCheck(Runnable check) {
+    public void addFinalCheck(Runnable check) {
         finalChecks.add(check);
     }
 

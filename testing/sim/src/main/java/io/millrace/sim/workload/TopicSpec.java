@@ -10,7 +10,7 @@ import java.util.TreeMap;
 ///
 /// @param replicas -1 for the cluster's default
 /// @param settings values by config name
-record TopicSpec(String name, int partitions, int replicas, SortedMap<String, String> settings) {
+public record TopicSpec(String name, int partitions, int replicas, SortedMap<String, String> settings) {
 
     private static final int MAX_PARTITIONS = 4;
     static final int DEFAULT_REPLICAS = -1;
@@ -21,13 +21,13 @@ record TopicSpec(String name, int partitions, int replicas, SortedMap<String, St
     private static final int MAX_RETENTION_MS = 20_000;
     private static final String COMPACT = "compact";
 
-    TopicSpec {
+    public TopicSpec {
         settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     }
 
     /// A random topic that loses no acknowledged records under the faults of this run. One replica is enough if
     /// no disk is lost. Records must be synced if machines may lose power.
-    static TopicSpec random(WorkloadContext context, String name) {
+    public static TopicSpec random(WorkloadContext context, String name) {
         var random = context.random();
         boolean hasReliableDisks = context.simulation().hasReliableDisks();
         int replicas = hasReliableDisks && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 3;

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates a topic and runs its clients. At the end the clients finish one after the other, so that the last
 /// one can read everything that was written.
-final class TopicWorkload implements Workload {
+public final class TopicWorkload implements Workload {
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /// Creates a client workload for a topic.
     @FunctionalInterface
-    interface WorkloadFactory {
+    public interface WorkloadFactory {
         Workload create(WorkloadContext context, TopicHistory history);
     }
 
@@ -30,7 +30,7 @@ final class TopicWorkload implements Workload {
 
     /// @param admin     creates the topic
     /// @param factories the client workloads, in the order in which they finish; the last one must read everything
-    TopicWorkload(WorkloadContext context, TopicAdmin admin, TopicSpec spec, List<WorkloadFactory> factories) {
+    public TopicWorkload(WorkloadContext context, TopicAdmin admin, TopicSpec spec, List<WorkloadFactory> factories) {
         this.context = context;
         this.spec = spec;
         this.factories = List.copyOf(factories);
@@ -38,7 +38,7 @@ final class TopicWorkload implements Workload {
     }
 
     /// A topic to which other workloads write in transactions, with a consumer that checks it.
-    static TopicWorkload forTransactions(WorkloadContext context, TopicAdmin admin, String topic) {
+    public static TopicWorkload forTransactions(WorkloadContext context, TopicAdmin admin, String topic) {
         return new TopicWorkload(context, admin, TopicSpec.random(context, topic), List.of((_, history) -> {
             history.enableTransactions();
             return new ConsumeWorkload(context, history);
@@ -51,8 +51,7 @@ final class TopicWorkload implements Workload {
     }
 
     /// The history of the topic; null until it is created.
-    @Nullable
-    TopicHistory history() {
+    public @Nullable TopicHistory history() {
         return history;
     }
 

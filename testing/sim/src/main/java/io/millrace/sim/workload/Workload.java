@@ -1,7 +1,7 @@
 package io.millrace.sim.workload;
 
 /// Something that clients of a simulated cluster do during a run. Each implementation is registered in
-/// [Workloads].
+/// `Workloads`.
 public interface Workload {
 
     /// Starts the clients. They continue by themselves, on their event loops.

@@ -19,7 +19,7 @@ public record WorkloadContext(
         LeadershipView leaderships,
         Supplier<SimKafkaClient> clientFactory) {
 
-    SimKafkaClient newClient() {
+    public SimKafkaClient newClient() {
         return clientFactory.get();
     }
 }

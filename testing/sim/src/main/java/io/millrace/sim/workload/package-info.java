@@ -12,28 +12,18 @@
 ///
 /// Types by topic:
 ///
-/// - Framework: [Workload], [Workloads], [WorkloadContext], [TopicWorkload], [PeriodicWorkload].
+/// - Framework: [Workload], [WorkloadContext], [TopicWorkload], [PeriodicWorkload].
 /// - Client: [SimKafkaClient], [KafkaClientConnection], [ClientMetadata], [CoordinatorLocator],
 ///   [RetriableErrors], [LateRequests].
 /// - Produce: [ProduceWorkload], [NonIdempotentProduceWorkload], [PartitionProducer], [RecordWriter],
 ///   [SimProducerId].
 /// - Consume: [ConsumeWorkload], [PartitionCursor], [LeaderEpochCheck], [ReadCommittedFilter].
-/// - Groups: [ConsumerGroupWorkload], [SimGroupMember], [ClassicProtocolMember], [ClientSideAssignment],
-///   [ConsumerProtocolMember], [MemberAssignment], [Subscription], [GroupPartitionReader].
-/// - Share groups: [ShareTopicWorkload], [ShareGroupSpec], [ShareGroupAdmin], [ShareGroupWorkload], [SimShareMember],
-///   [SimShareSession], [ShareFetchBuilder], [ShareAcknowledgement], [ShareExchange], [ShareDelivery].
-/// - Transactions: [BankWorkload], [TransferClient], [TxnProducer], [SimTransaction], [TransactionPart],
-///   [LateTxnMarker], [OpenTransactionsWorkload].
-/// - Exactly-once copies: [CopyTopicWorkload], [TransactionalCopier], [TxnOffsetCommit].
-/// - Expiry: [Timers], [ExpiryWorkload], [TableWriter], [IdleProducerWorkload], [IdleTransactionsWorkload],
-///   [OffsetExpiryWorkload].
 /// - Topics: [TopicAdmin], [TopicSpec], [AlterTopicWorkload], [TopicConfigWorkload], [DeleteRecordsWorkload],
-///   [RecreateTopicWorkload], [ReassignmentWorkload].
-/// - Checks: [TopicHistory], [GroupChecker], [ShareGroupChecker], [SharedRecord], [LeadershipView],
-/// [TransactionalIdOwner], [CopyHistory], [RetentionModel],
-///   [TopicConfigModel], [Register].
+///   [ReassignmentWorkload].
+/// - Checks: [TopicHistory], [LeadershipView], [RetentionModel], [TopicConfigModel], [Register].
 ///
-/// Read [Workloads] first.
+/// The packages `group`, `share`, `txn` and `expiry` have the clients of these features, and `mix` chooses the
+/// workloads of a run. Read [Workload] first, then [TopicHistory].
 @NullMarked
 package io.millrace.sim.workload;
 
