@@ -25,6 +25,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>store</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>tiering</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>link</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId></dependency>

@@ -2,19 +2,14 @@ package io.millrace.broker;
 
 import io.millrace.broker.access.AccessCheck;
 import io.millrace.broker.access.ApiAccess;
-import io.millrace.broker.activity.ActivityHandler;
-import io.millrace.broker.activity.ClientListing;
 import io.millrace.broker.activity.ClientRecorder;
-import io.millrace.broker.activity.ConditionListing;
-import io.millrace.broker.activity.OffsetLookupsHandler;
+import io.millrace.broker.activity.OffsetLookupRecorder;
 import io.millrace.broker.admin.AlterClientQuotasHandler;
 import io.millrace.broker.admin.AlterConfigsHandlers;
 import io.millrace.broker.admin.AlterPartitionReassignmentsHandler;
 import io.millrace.broker.admin.AlterReplicaLogDirsHandler;
-import io.millrace.broker.admin.BalancePlanHandler;
 import io.millrace.broker.admin.CreatePartitionsHandler;
 import io.millrace.broker.admin.CreateTopicsHandler;
-import io.millrace.broker.admin.DelayedRecordsHandler;
 import io.millrace.broker.admin.DeleteRecordsHandler;
 import io.millrace.broker.admin.DeleteTopicsHandler;
 import io.millrace.broker.admin.DescribeClientQuotasHandler;
@@ -25,13 +20,11 @@ import io.millrace.broker.admin.DescribeProducersHandler;
 import io.millrace.broker.admin.DescribeQuorumHandler;
 import io.millrace.broker.admin.DescribeTopicPartitionsHandler;
 import io.millrace.broker.admin.ElectLeadersHandler;
-import io.millrace.broker.admin.LinkHandler;
 import io.millrace.broker.admin.ListConfigResourcesHandler;
 import io.millrace.broker.admin.ListPartitionReassignmentsHandler;
 import io.millrace.broker.admin.MetadataHandler;
 import io.millrace.broker.admin.OwnerHandlers;
 import io.millrace.broker.admin.SecuritySettingChanges;
-import io.millrace.broker.admin.StorageHandler;
 import io.millrace.broker.admin.UnregisterBrokerHandler;
 import io.millrace.broker.admin.UpdateFeaturesHandler;
 import io.millrace.broker.admin.VoterHandlers;
@@ -53,17 +46,16 @@ import io.millrace.broker.group.MovingGroupCheck;
 import io.millrace.broker.group.OffsetCommitHandler;
 import io.millrace.broker.group.OffsetDeleteHandler;
 import io.millrace.broker.group.OffsetFetchHandler;
-import io.millrace.broker.group.ShareCapacityHandler;
 import io.millrace.broker.group.ShareGroupDescribeHandler;
 import io.millrace.broker.group.ShareGroupHeartbeatHandler;
 import io.millrace.broker.group.StreamsGroupDescribeHandler;
 import io.millrace.broker.group.StreamsGroupHeartbeatHandler;
 import io.millrace.broker.group.SyncGroupHandler;
 import io.millrace.broker.group.TxnOffsetCommitHandler;
-import io.millrace.broker.pause.CandidatesHandler;
+import io.millrace.broker.operation.Dispatch;
+import io.millrace.broker.operation.OperationRow;
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.broker.push.PushHandler;
-import io.millrace.broker.security.AccessQuestionHandler;
 import io.millrace.broker.security.AclHandlers;
 import io.millrace.broker.security.AlterScramCredentialsHandler;
 import io.millrace.broker.security.DelegationTokenHandlers;
@@ -75,23 +67,18 @@ import io.millrace.broker.split.SplitRuntime;
 import io.millrace.broker.telemetry.TelemetryHandlers;
 import io.millrace.broker.txn.AddOffsetsToTxnHandler;
 import io.millrace.broker.txn.AddPartitionsToTxnHandler;
-import io.millrace.broker.txn.CutHandler;
 import io.millrace.broker.txn.DescribeTransactionsHandler;
 import io.millrace.broker.txn.EndTxnHandler;
 import io.millrace.broker.txn.InitProducerIdHandler;
+import io.millrace.broker.txn.ListTransactionsHandler;
 import io.millrace.broker.txn.ProducerIdOnDemand;
 import io.millrace.broker.txn.WriteTxnMarkersHandler;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
-import io.millrace.queue.delivery.DeliveryCountsHandler;
 import io.millrace.queue.delivery.ShareAcknowledgeHandler;
 import io.millrace.queue.delivery.ShareDeliveries;
 import io.millrace.queue.delivery.ShareFetchHandler;
-import io.millrace.queue.retention.GroupPositionsHandler;
-import io.millrace.queue.retention.OtherReadersHandler;
-import io.millrace.queue.retention.TopicUseHandler;
-import io.millrace.queue.sharestate.DeadLetterTopicHandler;
 import io.millrace.queue.sharestate.ShareStateHandlers;
 import io.millrace.replica.LeaderLogCheck;
 import io.millrace.replica.NoticeHandler;
@@ -100,6 +87,7 @@ import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RequestContext;
+import io.millrace.request.RequestQueue;
 import io.millrace.request.SequentialHandler;
 import io.millrace.request.ShareGroupLevelCheck;
 import io.millrace.request.coordinator.FindCoordinatorHandler;
@@ -110,45 +98,51 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /// All Kafka APIs that this broker supports, with their versions and handlers, in the order of their API keys.
 /// The ApiVersions response is made from this table; there is no other list.
+///
+/// Some of these APIs also carry the operations of [OperationTable].
 public final class ApiTable {
 
     /// An API, the supported versions and the handler.
     ///
-    /// @param access the check of the client's rights
+    /// @param access     the check of the client's rights
+    /// @param operations the private operations that the API carries
     public record Row(
             ApiKeys api,
             short minVersion,
             short maxVersion,
             AccessCheck<ApiMessage, ApiMessage> access,
-            ApiHandler<ApiMessage, ApiMessage> handler) {
+            ApiHandler<ApiMessage, ApiMessage> handler,
+            List<OperationRow<?, ?, ?, ?>> operations) {
 
         boolean supports(short version) {
             return minVersion <= version && version <= maxVersion;
         }
 
-        /// Handles a request of another node, which may do everything.
-        Promise<ApiMessage> handle(RequestContext context, ApiMessage request) {
-            return handler.handle(context, request);
+        /// Finds out who handles a request. For another node, which may do everything, the result needs no check.
+        Dispatch dispatch(ApiMessage request) {
+            return Dispatch.of(request, operations, handler);
         }
 
         /// Handles a request of a client, as far as the client has the rights for it.
-        Promise<ApiMessage> handle(RequestContext context, ApiMessage request, AccessDecisions decisions) {
+        Promise<ApiMessage> handle(
+                RequestContext context, ApiMessage request, Dispatch dispatch, AccessDecisions decisions) {
             context.limitAccess(decisions);
-            return access.handle(context, request, handler);
+            return access.handle(context, request, dispatch);
         }
     }
 
     private final Map<ApiKeys, Row> rows = new EnumMap<>(ApiKeys.class);
+
+    private final OperationTable operations;
 
     /// By event loop; empty if there is no access control.
     private final List<AccessDecisions> accessDecisions;
@@ -202,17 +196,15 @@ public final class ApiTable {
         this.shareDeliveries = shareRequests.deliveries();
         var producerIds = context.producerIds();
         var producerIdOnDemand = ProducerIdOnDemand.of(transactions, producerIds);
+        var queues = new EnumMap<ApiKeys, RequestQueue>(ApiKeys.class);
+        Function<ApiKeys, RequestQueue> queueOf = api -> queues.computeIfAbsent(api, _ -> new RequestQueue(loops));
+        operations = new OperationTable(context, clients, splits, queueOf);
 
         register(ApiKeys.PRODUCE, 3, 13, splits.produce(new ProduceHandler(shards, transactions.coordinatorClient())));
         register(ApiKeys.FETCH, 4, 18, splits.fetch(fetchHandler));
         var logOffsets = new ListOffsetsHandler(
                 lookup, FileTaskRunner.of(shardContext), shardContext.codecs().reader());
-        var listOffsets = new DelayedRecordsHandler<>(
-                new OffsetLookupsHandler(logOffsets, clients, shards, shardContext.clock()),
-                ListOffsetsResponseData::new,
-                context.delayedQueries(),
-                deletions);
-        register(ApiKeys.LIST_OFFSETS, 1, 11, listOffsets);
+        register(ApiKeys.LIST_OFFSETS, 1, 11, new OffsetLookupRecorder(logOffsets, shardContext.clock()));
         var metadata = splits.metadata(new MetadataHandler(context.topicCreator()));
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(metadata, rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
@@ -224,10 +216,9 @@ public final class ApiTable {
         register(ApiKeys.LEAVE_GROUP, 0, 5, new LeaveGroupHandler(groups));
         register(ApiKeys.SYNC_GROUP, 0, 5, new SyncGroupHandler(groups));
         register(ApiKeys.DESCRIBE_GROUPS, 0, 6, groups.splitWaits().addTo(new DescribeGroupsHandler(groups)));
-        var listed = new OtherReadersHandler(new ListGroupsHandler(groups), groups, groups::submitToAll, shards);
         var listGroups =
-                new GroupPositionsHandler(new SequentialHandler<>(listed, loops, _ -> true), groups, shareStore, loops);
-        register(ApiKeys.LIST_GROUPS, 0, 5, new CandidatesHandler(listGroups, groups::submitToAll));
+                new SequentialHandler<>(new ListGroupsHandler(groups), queueOf.apply(ApiKeys.LIST_GROUPS), _ -> true);
+        register(ApiKeys.LIST_GROUPS, 0, 5, listGroups);
         register(ApiKeys.SASL_HANDSHAKE, 0, 1, SaslHandlers::handshake);
         register(ApiKeys.API_VERSIONS, 0, 5, new ApiVersionsHandler(this::rows, context.nodeId()));
         register(ApiKeys.CREATE_TOPICS, 2, 7, new CreateTopicsHandler(context.topicCreator(), barrier, configs));
@@ -236,9 +227,7 @@ public final class ApiTable {
                 1,
                 6,
                 new DeleteTopicsHandler(quorum, barrier, deletions, context.mayDeleteTopics()));
-        var deleteRecords = new DelayedRecordsHandler<>(
-                new DeleteRecordsHandler(lookup), DeleteRecordsResponseData::new, context.delayedQueries(), deletions);
-        register(ApiKeys.DELETE_RECORDS, 0, 2, deleteRecords);
+        register(ApiKeys.DELETE_RECORDS, 0, 2, new DeleteRecordsHandler(lookup));
         register(ApiKeys.INIT_PRODUCER_ID, 0, 5, new InitProducerIdHandler(producerIds, producerIdOnDemand));
         register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, new OffsetForLeaderEpochHandler(lookup));
         register(ApiKeys.ADD_PARTITIONS_TO_TXN, 0, 5, new AddPartitionsToTxnHandler(transactions));
@@ -246,14 +235,15 @@ public final class ApiTable {
         register(ApiKeys.END_TXN, 0, 5, new EndTxnHandler(producerIdOnDemand));
         register(ApiKeys.WRITE_TXN_MARKERS, 1, 2, new WriteTxnMarkersHandler(lookup, groups));
         register(ApiKeys.TXN_OFFSET_COMMIT, 0, 6, new TxnOffsetCommitHandler(groups, transactions.coordinatorClient()));
-        register(ApiKeys.DESCRIBE_ACLS, 1, 3, new AccessQuestionHandler(aclHandlers::describe, rules));
+        register(ApiKeys.DESCRIBE_ACLS, 1, 3, aclHandlers::describe);
         register(ApiKeys.CREATE_ACLS, 1, 3, aclHandlers::create);
         register(ApiKeys.DELETE_ACLS, 1, 3, aclHandlers::delete);
         var describeConfigs = new DescribeConfigsHandler(configs, context.loggerLevels(), context.nodeId());
-        register(ApiKeys.DESCRIBE_CONFIGS, 1, 4, owners.describing(describeConfigs));
+        register(ApiKeys.DESCRIBE_CONFIGS, 1, 4, describeConfigs);
         register(ApiKeys.ALTER_CONFIGS, 0, 2, alterConfigsHandlers::alterConfigs);
         var logDirs = new DescribeLogDirsHandler(shards, context.logDirs());
-        var describeLogDirs = new SequentialHandler<>(logDirs, loops, DescribeLogDirsHandler::isAboutPartitions);
+        var describeLogDirs = new SequentialHandler<>(
+                logDirs, queueOf.apply(ApiKeys.DESCRIBE_LOG_DIRS), DescribeLogDirsHandler::isAboutPartitions);
         register(ApiKeys.DESCRIBE_LOG_DIRS, 1, 5, describeLogDirs);
         register(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, new AlterReplicaLogDirsHandler(shards));
         register(ApiKeys.SASL_AUTHENTICATE, 0, 2, SaslHandlers::authenticate);
@@ -266,17 +256,9 @@ public final class ApiTable {
         register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, 1, 3, tokenHandlers::describe);
         register(ApiKeys.DELETE_GROUPS, 0, 3, owners.releasing(new DeleteGroupsHandler(context.busyWorkers())));
         register(ApiKeys.ELECT_LEADERS, 0, 2, new ElectLeadersHandler(quorum, barrier));
-        register(
-                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                0,
-                1,
-                owners.altering(alterConfigsHandlers::incrementalAlterConfigs));
+        register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, alterConfigsHandlers::incrementalAlterConfigs);
         register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1, new AlterPartitionReassignmentsHandler(quorum, barrier));
-        var listPartitionReassignments = new BalancePlanHandler(
-                new StorageHandler(
-                        new LinkHandler(new ListPartitionReassignmentsHandler(), links), context.storageQueries()),
-                (plan, loop) -> quorum.peers().describeBalance(plan, loop));
-        register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0, listPartitionReassignments);
+        register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0, new ListPartitionReassignmentsHandler());
         register(ApiKeys.OFFSET_DELETE, 0, 0, new OffsetDeleteHandler(groups));
         register(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1, new DescribeClientQuotasHandler());
         register(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, new AlterClientQuotasHandler(quorum, barrier));
@@ -286,23 +268,21 @@ public final class ApiTable {
         var describeQuorum = new SequentialHandler<>(
                 new DescribeQuorumHandler(
                         loop -> quorum.peers().describe(loop), shardContext.clock(), FileTaskRunner.of(shardContext)),
-                loops,
+                queueOf.apply(ApiKeys.DESCRIBE_QUORUM),
                 PrivateTag.FAULT_TOLERANCE::isIn);
         register(ApiKeys.DESCRIBE_QUORUM, 0, 2, describeQuorum);
         register(ApiKeys.UPDATE_FEATURES, 0, 2, new UpdateFeaturesHandler(quorum, barrier));
         var describeCluster = new SequentialHandler<>(
-                new ActivityHandler(
-                        new DescribeClusterHandler(),
-                        new ClientListing(clients, splits.samples(), shards, shardContext, rules),
-                        new ConditionListing(shards, groups.history(), context.nodeId())),
-                loops,
-                ActivityHandler::isQuery);
+                new DescribeClusterHandler(),
+                queueOf.apply(ApiKeys.DESCRIBE_CLUSTER),
+                request -> !request.unknownTaggedFields().isEmpty());
         register(ApiKeys.DESCRIBE_CLUSTER, 0, 2, describeCluster);
         register(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, new DescribeProducersHandler(lookup));
         register(ApiKeys.UNREGISTER_BROKER, 0, 0, new UnregisterBrokerHandler(quorum, barrier));
         var describeTransactions = new DescribeTransactionsHandler(transactions, shardContext.clock());
         register(ApiKeys.DESCRIBE_TRANSACTIONS, 0, 0, describeTransactions);
-        var listTransactions = new SequentialHandler<>(new CutHandler(shards, transactions, groups), loops, _ -> true);
+        var listTransactions = new SequentialHandler<>(
+                new ListTransactionsHandler(transactions), queueOf.apply(ApiKeys.LIST_TRANSACTIONS), _ -> true);
         register(ApiKeys.LIST_TRANSACTIONS, 0, 2, listTransactions);
         var consumerGroupHeartbeat =
                 MovingGroupCheck.ofHeartbeats(links, new ConsumerGroupHeartbeatHandler(groups, context.newIds()));
@@ -318,15 +298,11 @@ public final class ApiTable {
         var shareGroupDescribe =
                 new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups, context.busyWorkers()));
         register(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, shareGroupDescribe);
-        var shareOffsets = new ShareCapacityHandler(
-                new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()),
-                groups,
-                context.shares().capacity());
         var describeShareGroupOffsets = new ShareGroupLevelCheck<>(
-                new DeliveryCountsHandler(new TopicUseHandler(shareOffsets, configs), shareRequests, shareStore));
+                new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()));
         register(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, describeShareGroupOffsets);
-        var alterShareGroupOffsets = new ShareGroupLevelCheck<>(new DeadLetterTopicHandler(
-                new AlterShareGroupOffsetsHandler(context.busyWorkers(), shareStore), context.deadLetterTopics()));
+        var alterShareGroupOffsets =
+                new ShareGroupLevelCheck<>(new AlterShareGroupOffsetsHandler(context.busyWorkers(), shareStore));
         register(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, 0, alterShareGroupOffsets);
         var deleteShareGroupOffsets =
                 new ShareGroupLevelCheck<>(new DeleteShareGroupOffsetsHandler(context.busyWorkers()));
@@ -392,9 +368,9 @@ public final class ApiTable {
     @SuppressWarnings("unchecked")
     private <Q extends ApiMessage, R extends ApiMessage> void register(
             ApiKeys api, int minVersion, int maxVersion, ApiHandler<Q, R> handler) {
-        rows.put(api, new Row(api, (short) minVersion, (short) maxVersion, ApiAccess.of(api), (ApiHandler<
-                        ApiMessage, ApiMessage>)
-                (ApiHandler<?, ?>) handler));
+        var untyped = (ApiHandler<ApiMessage, ApiMessage>) (ApiHandler<?, ?>) handler;
+        var carried = operations.carriedBy(api);
+        rows.put(api, new Row(api, (short) minVersion, (short) maxVersion, ApiAccess.of(api), untyped, carried));
     }
 
     /// Creates topics as if the client of another request had asked for them: with its rights and quotas.

@@ -60,7 +60,7 @@ final class InProcessBrokerClient implements BrokerClient {
         var timer = shard.loop().schedule(timeout.toNanos(), () -> {
             if (!outcome.isDone()) outcome.complete(new NoResponse("no response within " + timeout));
         });
-        row.handle(context, request).thenAccept(response -> {
+        row.dispatch(request).handle(context, request).thenAccept(response -> {
             timer.cancel();
             context.releaseMemory();
             if (response instanceof FetchResponseData fetched)

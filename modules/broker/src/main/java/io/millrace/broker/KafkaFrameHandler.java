@@ -139,13 +139,16 @@ public final class KafkaFrameHandler implements FrameHandler {
             throttle.onReceived(context, request.api(), requestBytes);
             var message = parseBody(request, context, budget);
             var recorded = table.clients().onRequest(context, message, requestBytes, startNs);
-            var audited = AuditLog.subjectOf(context, request.api(), message);
+            var dispatch = row.dispatch(message);
+            var audited = AuditLog.subjectOf(context, request.api(), message, dispatch::auditedNames);
             var refusal = audited.isChange() ? auditLog.refusal() : "";
             if (!refusal.isEmpty()) {
                 var refused = Promise.completed(context.errorResponse(Errors.POLICY_VIOLATION, refusal));
                 return toFrame(context, request, refused, startNs, recorded);
             }
-            var response = decisions == null ? row.handle(context, message) : row.handle(context, message, decisions);
+            var response = decisions == null
+                    ? dispatch.handle(context, message)
+                    : row.handle(context, message, dispatch, decisions);
             if (!audited.names().isEmpty()) response = logged(context, audited, response);
             if (context.shard().isCutOff() && asksForLeaders(request.api(), message))
                 connection.sendElsewhere("this node is cut off from the metadata quorum");

@@ -14,8 +14,8 @@
 ///   message there and one back.
 ///
 /// Packages: `produce`, `fetch`, `push`, `group`, `txn`, `admin`, `security`, `access` (the rights that requests
-/// need), `audit`. What all handlers share is in the module `request`; share groups and delayed records are in
-/// `queue`.
+/// need), `audit`, `operation` (runs the private operations of [OperationTable]). What all handlers share is in
+/// the module `request`; share groups and delayed records are in `queue`.
 ///
 /// Read [ApiTable] first, then [KafkaFrameHandler], then any handler;
 /// [io.millrace.request.coordinator.CoordinatorRuntime] for groups and transactions.

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.audit.AuditLog;
+import io.millrace.client.operation.StorageOperation;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.access.AccessRules;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
 import io.millrace.wire.PrivateTag;
@@ -137,6 +139,7 @@ class AuditLogTest {
         var requests = new ArrayList<ApiMessage>();
         for (var row : table.rows()) ChangingRequests.of(row.api()).ifPresent(requests::add);
         for (var tag : PrivateTag.values()) ChangingRequests.of(tag).ifPresent(requests::add);
+        for (var sample : OperationSample.ALL) if (!sample.audited().isEmpty()) requests.add(sample.request());
         for (var request : requests) {
             var row = Objects.requireNonNull(table.row(ApiKeys.forId(request.apiKey())));
             lines.clear();
@@ -151,10 +154,7 @@ class AuditLogTest {
         begin(new AccessRules(Set.of(), false));
         send(ApiKeys.OFFSET_COMMIT, 9, new OffsetCommitRequestData().setGroupId("billing"));
         for (int i = 0; i < 2; i++)
-            send(
-                    ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                    0,
-                    ChangingRequests.of(PrivateTag.STORAGE).orElseThrow());
+            send(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, StorageOperation.STORAGE.request(new StorageQuery.Flush(7)));
         assertEquals(List.of("[\"storage flush\",\"storage job 7\"]"), namesInLines());
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import static io.millrace.wire.operation.OtherReadersOperation.OTHER_READERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +10,8 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.wire.OtherReadersField;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.OtherReadersOperation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,8 +54,9 @@ class OtherReadersTest {
     }
 
     private boolean mayHaveConsumers() {
-        var response = send(OtherReadersField.request(new OtherReadersField.Question("orders", "orders")), 5);
-        return OtherReadersField.answer((ListGroupsResponseData) response)
+        var response = send(OTHER_READERS.request(new OtherReadersOperation.Question("orders", "orders")), 5);
+        return OTHER_READERS
+                .readResponse((ListGroupsResponseData) response)
                 .orElseThrow()
                 .mayHaveConsumers();
     }
@@ -94,8 +96,9 @@ class OtherReadersTest {
 
     @Test
     void theConsumersOfAnOlderNodeAreUnknown() {
-        var older = OtherReadersField.answer(PrivateTag.OTHER_READERS.add(new byte[10], new ListGroupsResponseData()));
-        assertTrue(new OtherReadersField.Answer(false, false, false, 0, 0)
+        var older =
+                OTHER_READERS.readResponse(PrivateTag.OTHER_READERS.add(new byte[10], new ListGroupsResponseData()));
+        assertTrue(new OtherReadersOperation.Answer(false, false, false, 0, 0)
                 .plus(older.orElseThrow())
                 .mayHaveConsumers());
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
+import io.millrace.request.RequestQueue;
 import io.millrace.request.SequentialHandler;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
@@ -34,7 +35,7 @@ class SequentialHandlerTest {
                         started.add(response);
                         return response;
                     },
-                    2,
+                    new RequestQueue(2),
                     request -> request.statesFilter().isEmpty());
             var isLong = new ListGroupsRequestData();
             var isShort = new ListGroupsRequestData().setStatesFilter(List.of("Empty"));

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
-import io.millrace.wire.DeliveryCountsField;
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
+
 import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,8 +29,8 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/// How the requests of one API, each about one object, become one request, and how its response is split. A part of
-/// the response has only the result for its object. Immutable.
+/// How the requests of one API, each about one object, become one request, and how its response is split. A part
+/// of the response has only the result for its object. Immutable.
 ///
 /// @param items   the list of the objects in a request
 /// @param results the parts of a response, by the names of their objects
@@ -96,7 +97,7 @@ record BatchFormat<Q extends ApiMessage, I>(
                         || (PrivateTag.SPLITS.isIn(request)
                                 && request.unknownTaggedFields().size() == 1)
                         || (request instanceof DescribeShareGroupOffsetsRequestData offsets
-                                && DeliveryCountsField.isRequested(offsets)));
+                                && DELIVERY_COUNTS.isIn(offsets)));
     }
 
     private I itemIn(Call<?> call) {

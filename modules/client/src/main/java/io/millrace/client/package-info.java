@@ -21,6 +21,7 @@
 /// - `queue`, `link`, `storage`: the operations on queues, links and the object store
 /// - `activity`, `why`: who the clients are, and why a group is behind or a topic not writable
 /// - `deadletter`: listing, redriving and purging dead letters
+/// - `operation`: how the private operations of Millrace travel in Kafka's requests
 /// - `provider`: config providers for files, which nodes and the command line share
 ///
 /// ## Administration

@@ -10,6 +10,10 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// The tagged fields that Millrace adds to Kafka's messages. Kafka, its clients and older releases ignore them.
 ///
+/// A tag is either a whole operation, which a node runs instead of Kafka's request (`PrivateOperation`), or a
+/// field that adds something to Kafka's own request or response. `OperationTableTest` fails for a tag that is
+/// not classified as one of the two.
+///
 /// A tag without a comment is described by the class that encodes its contents, such as [LeaseField]. The numbers
 /// are far above those that Kafka assigns, and never change. Some tags in different structures share a number; a
 /// new tag gets a number of its own.
@@ -17,8 +21,8 @@ public enum PrivateTag {
     // Produce
     METADATA_INDEX(20_004),
 
-    /// Marks a request whose records come from outside the cluster. They are checked like those of a client even if
-    /// a node sends them. A node's own records are exempt from limits on size and schema.
+    /// Marks a request whose records come from outside the cluster. They are checked like those of a client even
+    /// if a node sends them. A node's own records are exempt from limits on size and schema.
     RELAYED(20_030),
     /// Appends nothing: a batch that the partition does not have yet is refused with `UNKNOWN_PRODUCER_ID`.
     ONLY_DUPLICATES(20_170),
@@ -78,7 +82,8 @@ public enum PrivateTag {
     SKIPS_HIDDEN(20_098),
     /// Asks the coordinator to bring the [#EMPTY_RANGE]s of a group up to date before it responds.
     SCAN_FIRST(20_094),
-    /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.
+    /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the
+    /// list.
     READERS_OF(20_082),
 
     // Heartbeat

@@ -5,9 +5,8 @@ import org.apache.kafka.common.protocol.Message;
 
 /// Asks whether the budgets have capacity for so many further states of a share group, and changes nothing.
 ///
-/// A client adds the field to a group in DescribeShareGroupOffsets, and gets `POLICY_VIOLATION` if there is no
-/// capacity. The group's coordinator adds it to ReadShareGroupStateSummary, and a node without capacity adds it
-/// to its response.
+/// A client sends the field as a `ShareCapacityOperation`. The group's coordinator then adds it to
+/// ReadShareGroupStateSummary, and a node without capacity adds it to its response.
 public final class ShareCapacityField {
 
     private ShareCapacityField() {}

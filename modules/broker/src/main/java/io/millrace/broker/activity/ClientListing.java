@@ -54,7 +54,7 @@ public final class ClientListing {
         this.rules = rules;
     }
 
-    Promise<ClientQuery.Answer> answer(RequestContext context, ClientQuery query) {
+    public Promise<ClientQuery.Answer> answer(RequestContext context, ClientQuery query) {
         boolean hasAllUsers = context.access().allowsInCluster(Operation.DESCRIBE);
         var principal = context.principal().toString();
         var parts = shards.collect(
@@ -79,7 +79,7 @@ public final class ClientListing {
     }
 
     /// The clients that have looked for the group of the query, or fetch from its topics.
-    Promise<List<ReaderReport>> readers(RequestContext context, ClientQuery query) {
+    public Promise<List<ReaderReport>> readers(RequestContext context, ClientQuery query) {
         var access = context.access();
         boolean hasAllUsers = access.allowsInCluster(Operation.DESCRIBE);
         var principal = context.principal().toString();
@@ -100,7 +100,7 @@ public final class ClientListing {
     }
 
     /// How clients place the keys of the query's topics.
-    List<KeyReport> keys(RequestContext context, ClientQuery query) {
+    public List<KeyReport> keys(RequestContext context, ClientQuery query) {
         boolean hasAllUsers = context.access().allowsInCluster(Operation.DESCRIBE);
         var principal = context.principal().toString();
         return query.topics().stream()

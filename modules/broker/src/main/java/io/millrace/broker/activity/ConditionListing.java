@@ -36,7 +36,7 @@ public final class ConditionListing {
     }
 
     /// Only the first topic of the query counts.
-    Promise<Conditions> answer(RequestContext context, ClientQuery query) {
+    public Promise<Conditions> answer(RequestContext context, ClientQuery query) {
         var access = context.access();
         var events = access.allowsForGroup(Operation.DESCRIBE, query.group())
                 ? history.of(query.group())

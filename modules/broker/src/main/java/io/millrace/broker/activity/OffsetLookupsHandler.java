@@ -1,21 +1,17 @@
 package io.millrace.broker.activity;
 
 import io.millrace.model.Clock;
-import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.activity.ParentReading;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
-import io.millrace.request.ApiHandler;
-import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.OffsetLookupsField;
+import io.millrace.wire.operation.OffsetLookupsOperation;
+import io.millrace.wire.operation.Reply;
 import java.util.List;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 
-/// Records which offsets clients look up with ListOffsets, and answers the [OffsetLookupsField] of nodes.
-public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
+/// Answers the [OffsetLookupsOperation] of nodes, from what [OffsetLookupRecorder] has recorded.
+public final class OffsetLookupsHandler {
 
     /// What one event loop knows of a client.
     private record Seen(ParentReading reading, boolean hasAddress) {
@@ -23,59 +19,20 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         static final Seen UNKNOWN = new Seen(ParentReading.UNKNOWN, true);
     }
 
-    private final ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> ordinary;
     private final ClientRecorder recorder;
     private final Shards shards;
     private final Clock clock;
 
-    /// @param ordinary answers requests without that field
-    public OffsetLookupsHandler(
-            ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> ordinary,
-            ClientRecorder recorder,
-            Shards shards,
-            Clock clock) {
-        this.ordinary = ordinary;
+    public OffsetLookupsHandler(ClientRecorder recorder, Shards shards, Clock clock) {
         this.recorder = recorder;
         this.shards = shards;
         this.clock = clock;
     }
 
-    @Override
-    public Promise<ListOffsetsResponseData> handle(RequestContext context, ListOffsetsRequestData request) {
-        if (ConnectionState.isNode(context.connection()))
-            return OffsetLookupsField.read(request)
-                    .map(question -> answer(context, question))
-                    .orElseGet(() -> ordinary.handle(context, request));
-
-        return ordinary.handle(context, request).map(response -> {
-            record(context, request, response);
-            return response;
-        });
-    }
-
-    /// The response has the order of the request.
-    private void record(RequestContext context, ListOffsetsRequestData request, ListOffsetsResponseData response) {
-        long nowNs = clock.monotonicNs();
-        var connection = context.connectionState().client();
-        var client = connection.activity();
-        if (client == null) return;
-        var topics = response.topics().iterator();
-        for (var requested : request.topics()) {
-            var answers = topics.next().partitions().iterator();
-            var topic = context.image().readableTopic(requested.name()).orElse(null);
-            for (var asked : requested.partitions()) {
-                long offset = answers.next().offset();
-                if (topic == null || topic.partition(asked.partitionIndex()).isEmpty()) continue;
-                var partition = new PartitionId(topic.id(), asked.partitionIndex());
-                client.lookups().onLookup(partition, asked.timestamp(), offset, connection, nowNs);
-            }
-        }
-    }
-
-    private Promise<ListOffsetsResponseData> answer(RequestContext context, OffsetLookupsField question) {
+    public Promise<Reply<ParentReading>> answer(RequestContext context, OffsetLookupsOperation.Question question) {
         return shards.collect(context.shard(), owner -> ofLoop(owner, question), () -> List.of(Seen.UNKNOWN))
-                .map(loops -> OffsetLookupsField.toResponse(
-                        merge(loops.stream().flatMap(List::stream).toList())));
+                .map(loops ->
+                        Reply.of(merge(loops.stream().flatMap(List::stream).toList())));
     }
 
     /// Behind a proxy, this node may know a member by another address than its coordinator does.
@@ -89,7 +46,7 @@ public final class OffsetLookupsHandler implements ApiHandler<ListOffsetsRequest
         return isAddressKnown && merged.pastAgeMs() <= merged.lookups().endAgeMs() ? merged : merged.withoutLookups();
     }
 
-    private List<Seen> ofLoop(Shard shard, OffsetLookupsField question) {
+    private List<Seen> ofLoop(Shard shard, OffsetLookupsOperation.Question question) {
         long nowNs = clock.monotonicNs();
         return recorder.table(shard).all(nowNs).stream()
                 .filter(client -> client.identity().clientId().equals(question.clientId()))

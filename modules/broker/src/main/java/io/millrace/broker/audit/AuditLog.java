@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -39,7 +40,6 @@ public final class AuditLog implements AuditTrail {
             ApiKeys.DELETE_TOPICS,
             ApiKeys.DELETE_RECORDS,
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-            ApiKeys.LIST_PARTITION_REASSIGNMENTS, // carries the requests about links and the object store
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
             ApiKeys.ELECT_LEADERS,
             ApiKeys.ALTER_CONFIGS,
@@ -112,10 +112,17 @@ public final class AuditLog implements AuditTrail {
     }
 
     /// Must precede the check of rights, which removes what it refuses from the request.
-    public static Subject subjectOf(RequestContext context, ApiKeys api, ApiMessage request) {
+    ///
+    /// @param operationNames what a private operation in the request changes. If it changes nothing, the request
+    ///                       is logged as Kafka's request would be, so no tag can keep a change out of the log
+    public static Subject subjectOf(
+            RequestContext context, ApiKeys api, ApiMessage request, Supplier<List<String>> operationNames) {
+        if (ConnectionState.isNode(context.connection())) return Subject.NONE;
+        var changed = operationNames.get();
+        if (!changed.isEmpty()) return new Subject(changed, true);
         boolean isChange = CHANGES.contains(api) || Interventions.includes(request, context.clientId());
         boolean isLogged = isChange || (LOG.isDebugEnabled() && RECORD_ACCESS.contains(api));
-        var names = isLogged && !ConnectionState.isNode(context.connection()) ? namesIn(request) : List.<String>of();
+        var names = isLogged ? namesIn(request) : List.<String>of();
         return names.isEmpty() ? Subject.NONE : new Subject(names, isChange);
     }
 
@@ -141,7 +148,7 @@ public final class AuditLog implements AuditTrail {
                 context.connectionState().userGroups());
         var entry = new Entry(client, context.clientId(), context.api(), firstOf(subject.names()), isAllowed, errors);
         if (!subject.isChange()) LOG.debug("{}", line(entry));
-        else if (!AuditedStorage.isJob(entry.names()) || registerJob(entry)) log(entry);
+        else if (!AuditedOperations.isJob(entry.names()) || registerJob(entry)) log(entry);
     }
 
     @Override

@@ -1,11 +1,7 @@
 package io.millrace.broker.audit;
 
 import io.millrace.broker.security.AclFields;
-import io.millrace.metadata.image.OwnerCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.request.login.DelegationTokenSecrets;
-import io.millrace.wire.PrivateTag;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -39,7 +35,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -65,11 +60,6 @@ final class AuditedNames {
             case CreateTopicsRequestData r when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
             case CreatePartitionsRequestData r
             when !r.validateOnly() -> names(r.topics(), topic -> topic(topic.name()));
-            case ListPartitionReassignmentsRequestData r ->
-                PrivateTag.STORAGE.find(r).map(AuditedStorage::of).orElseGet(() -> AuditedLinks.of(r));
-            case IncrementalAlterConfigsRequestData r
-            when !r.validateOnly() && PrivateTag.OWNERS.isIn(r) ->
-                owners(PrivateTag.OWNERS.find(r).orElseThrow());
             case DeleteTopicsRequestData r -> deletedTopics(r);
             case DeleteRecordsRequestData r -> names(r.topics(), topic -> topic(topic.name()));
             case AlterReplicaLogDirsRequestData r ->
@@ -131,11 +121,11 @@ final class AuditedNames {
     }
 
     /// @param nameOrId newer versions of some APIs have the id of the topic instead of its name
-    private static String topic(Object nameOrId) {
+    static String topic(Object nameOrId) {
         return "topic " + nameOrId;
     }
 
-    private static String group(String id) {
+    static String group(String id) {
         return "group " + id;
     }
 
@@ -194,14 +184,6 @@ final class AuditedNames {
         var names = new ArrayList<>(List.of(group(request.groupId())));
         for (var topic : request.topics()) names.add(topic(topic.name().isEmpty() ? topic.topicId() : topic.name()));
         return names;
-    }
-
-    private static List<String> owners(ByteBuffer field) {
-        try {
-            return names(OwnerCodec.decodeChanges(field), change -> "owner of " + change.object());
-        } catch (UnreadableRecordException _) {
-            return List.of(); // the handler refuses it
-        }
     }
 
     private static List<String> token(byte[] secret) {

@@ -1,7 +1,7 @@
 /// # broker.audit: who has changed what
 ///
 /// [io.millrace.broker.audit.AuditLog] writes a line for each change of the cluster that a client requests.
-/// `AuditedNames` finds what a request is about.
+/// `AuditedNames` finds what Kafka's requests are about, and `AuditedOperations` what private operations change.
 @NullMarked
 package io.millrace.broker.audit;
 

@@ -6,65 +6,38 @@ import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.queue.sharestate.ShareStateCapacity;
-import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
-import io.millrace.wire.ShareCapacityField;
-import java.util.List;
+import io.millrace.wire.operation.Done;
+import io.millrace.wire.operation.Reply;
+import io.millrace.wire.operation.ShareCapacityOperation;
 import java.util.Map;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Answers a DescribeShareGroupOffsets for one group with a [ShareCapacityField]. All other requests go to the
-/// next handler.
-public final class ShareCapacityHandler
-        implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
+/// Answers a [ShareCapacityOperation].
+public record ShareCapacityHandler(GroupCommandRouter groups, ShareStateCapacity capacity) {
 
-    private final ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> next;
-    private final GroupCommandRouter groups;
-    private final ShareStateCapacity capacity;
-
-    public ShareCapacityHandler(
-            ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> next,
-            GroupCommandRouter groups,
-            ShareStateCapacity capacity) {
-        this.next = next;
-        this.groups = groups;
-        this.capacity = capacity;
-    }
-
-    @Override
-    public Promise<DescribeShareGroupOffsetsResponseData> handle(
-            RequestContext context, DescribeShareGroupOffsetsRequestData request) {
-        int partitions = request.groups().size() == 1
-                ? ShareCapacityField.read(request.groups().getFirst())
-                : 0;
-        if (partitions == 0) return next.handle(context, request);
-        var group = request.groups().getFirst().groupId();
-        var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(group);
+    public Promise<Reply<Done>> answer(RequestContext context, ShareCapacityOperation.Question question) {
+        var group = question.group();
         // without partitions the command writes nothing, and only tells whether the group could be created
         return groups.submit(
                         context.shard(),
                         group,
                         token -> new AddShareState(token, group, new PartitionSet(Map.of()), false))
                 .flatMap(result -> result instanceof Refused refused && refused.code() != Errors.NON_EMPTY_GROUP
-                        ? Promise.completed(refuse(context, refused, answer))
-                        : checkStates(context, partitions, answer))
-                .map(checked -> new DescribeShareGroupOffsetsResponseData().setGroups(List.of(checked)));
+                        ? Promise.completed(refusal(refused))
+                        : checkStates(context, question));
     }
 
-    private Promise<DescribeShareGroupOffsetsResponseGroup> checkStates(
-            RequestContext context, int partitions, DescribeShareGroupOffsetsResponseGroup answer) {
-        var full = new Refused(Errors.POLICY_VIOLATION, ClientState.SHARE_STATES_FULL);
-        return capacity.hasCapacity(context.shard(), answer.groupId(), partitions)
-                .map(hasCapacity -> hasCapacity ? answer : refuse(context, full, answer));
+    private Promise<Reply<Done>> checkStates(RequestContext context, ShareCapacityOperation.Question question) {
+        return capacity.hasCapacity(context.shard(), question.group(), question.partitions())
+                .map(hasCapacity -> hasCapacity
+                        ? Reply.of(new Done())
+                        : Reply.refused(Errors.POLICY_VIOLATION, ClientState.SHARE_STATES_FULL));
     }
 
-    private static DescribeShareGroupOffsetsResponseGroup refuse(
-            RequestContext context, Refused refused, DescribeShareGroupOffsetsResponseGroup answer) {
-        short code = GroupErrorMapping.toClientCode(context, refused.code());
-        return answer.setErrorCode(code).setErrorMessage(GroupErrorMapping.messageOf(code, refused.reason()));
+    private static Reply<Done> refusal(Refused refused) {
+        var code = GroupErrorMapping.toClientError(refused.code());
+        return Reply.refused(code, GroupErrorMapping.messageOf(code.code(), refused.reason()));
     }
 }

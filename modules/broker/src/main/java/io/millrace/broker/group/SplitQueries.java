@@ -1,5 +1,7 @@
 package io.millrace.broker.group;
 
+import static io.millrace.wire.operation.OffsetLookupsOperation.OFFSET_LOOKUPS;
+
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupTask;
 import io.millrace.coordinator.group.state.SplitCommand;
@@ -13,11 +15,12 @@ import io.millrace.model.activity.ParentReading;
 import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
-import io.millrace.wire.OffsetLookupsField;
+import io.millrace.wire.operation.OffsetLookupsOperation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -95,8 +98,8 @@ final class SplitQueries {
         var topic = image.readableTopic(parent.topicId());
         var state = topic.flatMap(found -> found.partition(parent.index())).filter(PartitionState::hasLeader);
         if (state.isEmpty()) return Promise.completed(ParentReading.UNKNOWN);
-        var question =
-                new OffsetLookupsField(parent, client.host().replace("/", ""), ClientIdentity.shortened(client.id()));
+        var question = new OffsetLookupsOperation.Question(
+                parent, client.host().replace("/", ""), ClientIdentity.shortened(client.id()));
         // such a group looks nothing up, so any lookup is that of another client
         boolean hasFirstOffsets = FirstOffsets.appliesTo(group, topic.orElseThrow(), image);
         return Promise.allOf(state.get().inSync(), node -> ask(node, question))
@@ -104,10 +107,10 @@ final class SplitQueries {
                 .map(reading -> hasFirstOffsets ? reading.withoutLookups() : reading);
     }
 
-    private Promise<ParentReading> ask(int node, OffsetLookupsField question) {
-        return clients.send(node, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, question.toRequest(), TIMEOUT)
-                .map(outcome -> outcome instanceof Outcome.Response(var response)
-                        ? OffsetLookupsField.answer(response)
+    private Promise<ParentReading> ask(int node, OffsetLookupsOperation.Question question) {
+        return clients.send(node, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, OFFSET_LOOKUPS.request(question), TIMEOUT)
+                .map(outcome -> outcome instanceof Outcome.Response(ListOffsetsResponseData response)
+                        ? OFFSET_LOOKUPS.readResponse(response).orElse(ParentReading.UNKNOWN)
                         : ParentReading.UNKNOWN);
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.broker.pause;
 
+import static io.millrace.broker.pause.CandidatesOperation.CANDIDATE_GROUPS;
+
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
@@ -14,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Asks all group coordinators of the cluster to which groups fetches may belong. Belongs to one event loop.
 record CandidateSurvey(Shard shard, Function<Shard, BrokerClients> clients) {
@@ -49,18 +52,26 @@ record CandidateSurvey(Shard shard, Function<Shard, BrokerClients> clients) {
                                 >= states.size()));
     }
 
-    /// The coordinators of an older release do not know the question, and assign no partition that a group awaits.
-    private Promise<CandidatesField> ask(int node, List<Integer> coordinators, ChildFetches fetches) {
+    private Promise<CandidatesOperation.Answer> ask(int node, List<Integer> coordinators, ChildFetches fetches) {
         return clients.apply(shard)
                 .send(
                         node,
                         CHANNEL,
                         ApiKeys.LIST_GROUPS,
                         LIST_GROUPS_VERSION,
-                        CandidatesField.request(fetches),
+                        CANDIDATE_GROUPS.request(fetches),
                         TIMEOUT)
-                .map(outcome -> outcome instanceof Outcome.Response(ListGroupsResponseData response)
-                        ? CandidatesField.read(response).orElseGet(() -> new CandidatesField(coordinators, List.of()))
-                        : new CandidatesField(List.of(), List.of()));
+                .map(outcome -> answerIn(outcome, coordinators));
+    }
+
+    /// The coordinators of an older release do not know the question, and assign no partition that a group awaits.
+    /// A node that does not respond, or cannot read the question, has answered for none of its coordinators.
+    private static CandidatesOperation.Answer answerIn(Outcome outcome, List<Integer> coordinators) {
+        if (!(outcome instanceof Outcome.Response(ListGroupsResponseData response))
+                || response.errorCode() == Errors.INVALID_REQUEST.code())
+            return new CandidatesOperation.Answer(List.of(), List.of());
+        return CANDIDATE_GROUPS
+                .readResponse(response)
+                .orElseGet(() -> new CandidatesOperation.Answer(coordinators, List.of()));
     }
 }

@@ -7,7 +7,7 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
-import io.millrace.wire.DelayedRecordsField;
+import io.millrace.wire.operation.DelayedRecordsOperation;
 
 /// Keeps the splits of a parent open until it has got the moved keys that wait for `delivery.delay.ms`.
 /// The records of its children wait as long. Longer delays of single records hold nothing; see [LateDeliveries].
@@ -69,8 +69,8 @@ final class DelayedKeys {
         if (isAsking) return;
         isAsking = true;
         long askedMs = nowMs();
-        var question = new DelayedRecordsField.Question(
-                topic, id.topicId(), DelayedRecordsField.ALL_LOGS, new DelayedQuery.Count());
+        var question = new DelayedRecordsOperation.Question(
+                topic, id.topicId(), DelayedRecordsOperation.ALL_LOGS, new DelayedQuery.Count());
         runtime.delayed().answer(shard, question).thenAccept(answer -> {
             isAsking = false;
             if (!(answer instanceof DelayedAnswer.Counted waiting)) return;

@@ -1,7 +1,6 @@
 package io.millrace.broker.txn;
 
 import io.millrace.broker.group.GroupCoordinator;
-import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
@@ -10,47 +9,39 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
-import io.millrace.request.ApiHandler;
-import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.tiering.cut.CutCodec;
 import io.millrace.tiering.cut.CutRequest;
 import io.millrace.tiering.cut.CutSample;
-import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.Reply;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
-import org.apache.kafka.common.message.ListTransactionsRequestData;
-import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/// Answers the ListTransactions requests of nodes that have a [PrivateTag#CUT], and passes other requests on.
-public final class CutHandler implements ApiHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
+/// Takes a step of the consistent cut for a backup ([CutOperation]).
+public final class CutHandler {
 
-    private final ListTransactionsHandler ordinary;
     private final Shards shards;
     private final TransactionCoordinator transactions;
     private final GroupCoordinator groups;
 
     public CutHandler(Shards shards, TransactionCoordinator transactions, GroupCoordinator groups) {
-        this.ordinary = new ListTransactionsHandler(transactions);
         this.shards = shards;
         this.transactions = transactions;
         this.groups = groups;
     }
 
-    @Override
-    public Promise<ListTransactionsResponseData> handle(RequestContext context, ListTransactionsRequestData request) {
-        var field = PrivateTag.CUT.find(request);
-        if (field.isEmpty() || !ConnectionState.isNode(context.connection())) return ordinary.handle(context, request);
+    public Promise<Reply<ByteBuffer>> answer(RequestContext context, CutRequest step) {
         var caller = context.shard();
-        Promise<byte[]> answer = switch (CutCodec.request(new FieldReader(field.get()))) {
+        Promise<byte[]> answer = switch (step) {
             case CutRequest.Hold(long id) ->
                 transactions.holdCommits(caller, id).map(CutCodec::encode);
             case CutRequest.Sample sample -> sampleAll(caller, sample).map(CutCodec::encode);
             case CutRequest.Release(long id) ->
                 transactions.releaseCommits(caller, id).map(CutCodec::encode);
         };
-        return answer.map(bytes -> PrivateTag.CUT.add(bytes, new ListTransactionsResponseData()));
+        return answer.map(bytes -> Reply.of(ByteBuffer.wrap(bytes)));
     }
 
     private Promise<CutSample> sampleAll(Shard caller, CutRequest.Sample request) {

@@ -1,8 +1,9 @@
 package io.millrace.queue.delay;
 
+import static io.millrace.wire.operation.DelayedRecordsOperation.DELAYED_PURGE;
+import static io.millrace.wire.operation.DelayedRecordsOperation.DELAYED_QUERY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.admin.DelayedRecordsHandler;
@@ -32,11 +33,12 @@ import io.millrace.request.ConnectionState;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
+import io.millrace.request.TestOperations;
 import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.tiering.report.SafeDeletions;
-import io.millrace.wire.DelayedRecordsField;
+import io.millrace.wire.operation.DelayedRecordsOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +51,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -128,7 +130,7 @@ abstract class DelayNodeTest {
         var answer = delivery.queries()
                 .answer(
                         fixture.shard(0),
-                        new DelayedRecordsField.Question(topic, id, DelayedRecordsField.ALL_LOGS, query));
+                        new DelayedRecordsOperation.Question(topic, id, DelayedRecordsOperation.ALL_LOGS, query));
         fixture.runAll();
         return answer.value();
     }
@@ -218,13 +220,12 @@ abstract class DelayNodeTest {
             ConnectionState.of(context.connection()).setNode();
             Promise<? extends ApiMessage> response = request instanceof ProduceRequestData produce
                     ? new ProduceHandler(fixture.shards, TxnCoordinatorClient.NONE).handle(context, produce)
-                    : new DelayedRecordsHandler<>(
-                                    (_, _) -> fail("not a query"),
-                                    () -> ApiMessageType.fromApiKey(request.apiKey())
-                                            .newResponse(),
-                                    delivery.queries(),
-                                    new SafeDeletions(fixture.shards, null))
-                            .handle(context, request);
+                    : TestOperations.respond(
+                            request instanceof DeleteRecordsRequestData ? DELAYED_PURGE : DELAYED_QUERY,
+                            new DelayedRecordsHandler(delivery.queries(), new SafeDeletions(fixture.shards, null))
+                                    ::answer,
+                            context,
+                            request);
             if (lostResponses == 0) return response.map(Outcome.Response::new);
             lostResponses--;
             return response.map(_ -> new Outcome.NoResponse("lost"));

@@ -1,5 +1,6 @@
 package io.millrace.queue.retention;
 
+import static io.millrace.queue.retention.GroupPositionsOperation.GROUP_POSITIONS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -30,6 +31,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Shard;
+import io.millrace.request.TestOperations;
 import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.rpc.BrokerClient;
@@ -43,7 +45,6 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -85,8 +86,7 @@ class ConsumerRetentionTest {
         var shareStates = new StartOffsets(fixture.shareStates());
         groups = new GroupCoordinator(
                 fixture.shardContext, fixture.shards, GroupCoordinatorConfig.defaults(), shareStates);
-        var handler = new GroupPositionsHandler(
-                (_, _) -> Promise.completed(new ListGroupsResponseData()), groups, shareStates, 2);
+        var handler = new GroupPositionsHandler(groups, shareStates);
         fixture.shards.setLocalClient(shard -> new LocalClient(shard, handler));
     }
 
@@ -158,7 +158,9 @@ class ConsumerRetentionTest {
         @Override
         public Promise<Outcome> send(ApiKeys api, short version, ApiMessage request, Duration timeout) {
             if (api == ApiKeys.FETCH) return Promise.completed(new Outcome.NoResponse("this node serves no fetches"));
-            return handler.handle(TestRequests.of(version, shard), (ListGroupsRequestData) request)
+            return TestOperations.respond(
+                            GROUP_POSITIONS, handler::answer, TestRequests.of(version, shard), (ListGroupsRequestData)
+                                    request)
                     .map(Outcome.Response::new);
         }
 

@@ -1,5 +1,7 @@
 package io.millrace.cli.acl;
 
+import static io.millrace.wire.operation.AccessQuestionOperation.ACCESS_QUESTION;
+
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
@@ -21,7 +23,7 @@ import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
-import io.millrace.wire.AccessQuestionField;
+import io.millrace.wire.operation.AccessQuestionOperation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -116,12 +118,11 @@ final class AclCheck extends AdminCommand {
     }
 
     private Optional<Derived> derived(Client client, ResourcePattern checked) throws Exception {
-        var request =
-                Acls.filterFor(new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW));
-        AccessQuestionField.add(client.groups(), request);
+        var request = ACCESS_QUESTION.request(
+                new AccessQuestionOperation.Question(client, operation, checked.type(), checked.name()));
         var response = kafka().send(Call.of(request));
         Errors.forCode(response.errorCode()).maybeThrow();
-        return AccessQuestionField.read(response);
+        return ACCESS_QUESTION.readResponse(response);
     }
 
     private void report(boolean isAllowed, String reason, @Nullable Acl acl) {

@@ -1,5 +1,7 @@
 package io.millrace.cli.query;
 
+import static io.millrace.wire.operation.BalancePlanOperation.BALANCE_PLAN;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.Call;
 import io.millrace.client.NodeRequests;
@@ -7,7 +9,6 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
-import io.millrace.wire.BalancePlanField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -34,9 +35,9 @@ public final class BalanceQuery {
     }
 
     public static BalancePlan plan(RequestSender kafka, PlanRequest request) throws Exception {
-        var call = Call.of(BalancePlanField.newRequest(request));
+        var call = Call.of(BALANCE_PLAN.request(request));
         var nodes = Retries.within(kafka.timeout(), () -> NodeRequests.unfencedNodes(kafka));
-        return awaitPlan(nodes, node -> BalancePlanField.read(kafka.send(node, call, TIMEOUT)), ELECTION_TIMEOUT);
+        return awaitPlan(nodes, node -> BALANCE_PLAN.readResponse(kafka.send(node, call, TIMEOUT)), ELECTION_TIMEOUT);
     }
 
     /// Asks again while no node has a plan, since the voters may be electing a controller.

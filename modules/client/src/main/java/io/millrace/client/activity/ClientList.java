@@ -1,12 +1,11 @@
 package io.millrace.client.activity;
 
 import io.millrace.client.FieldNames;
-import io.millrace.metadata.activity.ClientCodec;
+import io.millrace.client.operation.ActivityOperation;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.Throttling;
-import io.millrace.wire.ActivityField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +18,7 @@ public record ClientList(List<ClientReport> clients, List<String> gaps) {
 
     /// The clients that match a query, also those that have disconnected in the last ten minutes.
     public static ClientList of(NodeSurvey nodes, ClientQuery query) throws IOException, InterruptedException {
-        var answers = nodes.askAll(ActivityField.CLIENTS, query).stream()
-                .map(ClientCodec::decodeAnswer)
-                .toList();
+        var answers = nodes.askAll(ActivityOperation.CLIENTS, query);
         var gaps = new ArrayList<>(nodes.gaps());
         if (!answers.stream().allMatch(ClientQuery.Answer::isComplete))
             gaps.add("A node has more clients than it can record or report, so some are missing.");

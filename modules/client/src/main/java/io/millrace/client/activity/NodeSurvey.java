@@ -5,12 +5,10 @@ import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
-import io.millrace.metadata.activity.ClientCodec;
+import io.millrace.client.operation.ActivityOperation;
 import io.millrace.model.activity.ClientQuery;
-import io.millrace.wire.ActivityField;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -47,9 +44,10 @@ public final class NodeSurvey {
     }
 
     /// The answers of the nodes that respond and know the question.
-    public List<ByteBuffer> askAll(ActivityField field, ClientQuery query) throws IOException, InterruptedException {
-        var request = field.add(ClientCodec.encode(query), new DescribeClusterRequestData());
-        var answers = new ArrayList<ByteBuffer>();
+    public <A> List<A> askAll(ActivityOperation<A> operation, ClientQuery query)
+            throws IOException, InterruptedException {
+        var request = operation.request(query);
+        var answers = new ArrayList<A>();
         for (int node : nodes) {
             var response = ask(node, _ -> kafka.send(node, Call.of(request).withVersion(0), TIMEOUT))
                     .orElse(null);
@@ -57,10 +55,10 @@ public final class NodeSurvey {
             var code = Errors.forCode(response.errorCode());
             if (code != Errors.NONE)
                 throw ClientException.refused(code, Optional.ofNullable(response.errorMessage()), "node " + node);
-            var answer = field.find(response);
+            var answer = operation.readResponse(response);
             answer.ifPresent(answers::add);
             // a release without READERS may still report all its clients
-            if (answer.isEmpty() && field != ActivityField.READERS) olderNodes.add(node);
+            if (answer.isEmpty() && operation.tag() != PrivateTag.READERS) olderNodes.add(node);
         }
         return answers;
     }

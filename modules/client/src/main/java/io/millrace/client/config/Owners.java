@@ -1,21 +1,22 @@
 package io.millrace.client.config;
 
+import static io.millrace.client.operation.OwnerChangeOperation.OWNER_CHANGE;
+import static io.millrace.client.operation.OwnerQueryOperation.OWNER_QUERY;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.operation.OwnerChangeOperation;
+import io.millrace.client.operation.OwnerQueryOperation;
 import io.millrace.client.plan.Step;
-import io.millrace.metadata.image.OwnerCodec;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.model.owner.OwnerChange;
 import io.millrace.model.owner.Ownership;
-import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Gatherers;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and changes which cluster files own which objects.
@@ -37,8 +38,8 @@ public final class Owners {
 
     private static Optional<SortedMap<OwnedObject, Ownership>> ask(RequestSender kafka, @Nullable OwnedObject object)
             throws IOException, InterruptedException {
-        var request = PrivateTag.OWNERS.add(OwnerCodec.encodeQuery(object), new DescribeConfigsRequestData());
-        return PrivateTag.OWNERS.find(kafka.send(Call.of(request))).map(OwnerCodec::decodeOwners);
+        var request = OWNER_QUERY.request(new OwnerQueryOperation.Question(object));
+        return OWNER_QUERY.readResponse(kafka.send(Call.of(request)));
     }
 
     /// Changes owners. The objects must exist when the step runs.
@@ -60,8 +61,7 @@ public final class Owners {
             for (var batch : changes.stream()
                     .gather(Gatherers.windowFixed(OwnerChange.MAX_PER_REQUEST))
                     .toList()) {
-                var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
-                PrivateTag.OWNERS.add(OwnerCodec.encodeChanges(batch), request);
+                var request = OWNER_CHANGE.request(new OwnerChangeOperation.Changes(batch, validateOnly));
                 for (var result : kafka.send(Call.of(request)).responses())
                     ClientException.check(result.errorCode(), result.errorMessage(), "the owners");
             }

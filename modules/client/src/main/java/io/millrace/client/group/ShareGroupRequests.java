@@ -1,5 +1,7 @@
 package io.millrace.client.group;
 
+import static io.millrace.wire.operation.ShareCapacityOperation.SHARE_CAPACITY;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
@@ -10,7 +12,7 @@ import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.EmptyRange;
 import io.millrace.wire.DeletedUnreadField;
-import io.millrace.wire.ShareCapacityField;
+import io.millrace.wire.operation.ShareCapacityOperation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -122,14 +124,10 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
     /// @throws ClientException if the cluster's budgets do not let the group begin in so many further partitions
     public void requireCapacity(int partitions) throws IOException, InterruptedException {
         if (partitions <= 0 || isBeforeShareGroups()) return;
-        var wanted = ShareCapacityField.with(
-                partitions,
-                new DescribeShareGroupOffsetsRequestGroup()
-                        .setGroupId(coordinator.group())
-                        .setTopics(List.of()));
+        var request = SHARE_CAPACITY.request(new ShareCapacityOperation.Question(coordinator.group(), partitions));
         var response = coordinator.sendIfSupported(
                 kafka,
-                Call.of(new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted))),
+                Call.of(request),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         if (response.isEmpty()) return;
         var group = response.get().groups().getFirst();

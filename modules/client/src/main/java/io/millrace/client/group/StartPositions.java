@@ -3,10 +3,9 @@ package io.millrace.client.group;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.operation.ActivityOperation;
 import io.millrace.client.topic.PartitionOffsets;
-import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.model.activity.ClientQuery;
-import io.millrace.wire.ActivityField;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -19,19 +18,17 @@ public final class StartPositions {
 
     private StartPositions() {}
 
-    /// The position in each of `partitions` that has a member. It is 0 if no node tells the user of a fetch by that
-    /// member. The result is empty if no node knows the question.
+    /// The position in each of `partitions` that has a member. It is 0 if no node tells the user of a fetch by
+    /// that member. The result is empty if no node knows the question.
     public static Map<TopicPartition, Long> find(NodeSurvey nodes, List<Member> members, Set<TopicPartition> partitions)
             throws IOException, InterruptedException {
         var topics = PartitionOffsets.byTopic(partitions).keySet().stream()
                 .limit(ClientQuery.MAX_TOPICS)
                 .toList();
         if (topics.isEmpty() || members.isEmpty()) return Map.of();
-        var answers = nodes.askAll(ActivityField.READERS, new ClientQuery("", topics, ""));
+        var answers = nodes.askAll(ActivityOperation.READERS, new ClientQuery("", topics, ""));
         if (answers.isEmpty()) return Map.of();
-        var readers = answers.stream()
-                .flatMap(answer -> ClientCodec.decodeReaders(answer).stream())
-                .toList();
+        var readers = answers.stream().flatMap(List::stream).toList();
         var positions = new HashMap<TopicPartition, Long>();
         for (var member : members) {
             // a fetch names no group: of the clients that look alike, the client that has begun earliest counts

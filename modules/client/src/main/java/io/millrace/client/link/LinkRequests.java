@@ -1,20 +1,19 @@
 package io.millrace.client.link;
 
+import static io.millrace.client.operation.LinkOperation.LINK;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.metadata.link.LinkCodec;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
-import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Sends an operator's requests about links to any node. Methods throw a [ClientException] if the cluster refuses.
@@ -77,15 +76,11 @@ public final class LinkRequests {
     private <A extends LinkAnswer> A send(LinkRequest request, Class<A> expected)
             throws IOException, InterruptedException {
         int node = kafka.nodeId();
-        var message = PrivateTag.LINK.add(
-                LinkCodec.encode(request), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        var response = kafka.send(node, Call.of(message), TIMEOUT);
+        var response = kafka.send(node, Call.of(LINK.request(request)), TIMEOUT);
         if (response.errorCode() != Errors.NONE.code())
             throw ClientException.refused(
                     Errors.forCode(response.errorCode()), Optional.ofNullable(response.errorMessage()), "links");
-        var answer = PrivateTag.LINK
-                .find(response)
-                .map(LinkCodec::decodeAnswer)
+        var answer = LINK.readResponse(response)
                 .orElseThrow(() ->
                         refused(Errors.UNSUPPORTED_VERSION, "node %d runs a release without links".formatted(node)));
         if (answer instanceof LinkAnswer.Failed(var code, var reason)) throw refused(code, reason);

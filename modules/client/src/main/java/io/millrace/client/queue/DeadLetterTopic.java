@@ -1,5 +1,7 @@
 package io.millrace.client.queue;
 
+import static io.millrace.wire.operation.DeadLetterTopicOperation.DEAD_LETTER_TOPIC;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
@@ -12,8 +14,8 @@ import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
-import io.millrace.wire.DeadLetterTopicField;
-import io.millrace.wire.TopicUseField.TopicUse;
+import io.millrace.wire.operation.DeadLetterTopicOperation;
+import io.millrace.wire.operation.TopicUseOperation.TopicUse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +137,9 @@ record DeadLetterTopic(
 
         @Override
         public void run(RequestSender kafka) throws IOException, InterruptedException {
-            var response = kafka.send(Call.of(DeadLetterTopicField.request(queue, consumed, retentionMs)));
+            var request =
+                    DEAD_LETTER_TOPIC.request(new DeadLetterTopicOperation.Creation(queue, consumed, retentionMs));
+            var response = kafka.send(Call.of(request));
             ClientException.check(response.errorCode(), response.errorMessage(), "topic " + name);
         }
     }

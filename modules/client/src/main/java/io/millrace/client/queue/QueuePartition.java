@@ -1,11 +1,13 @@
 package io.millrace.client.queue;
 
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
+
 import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.IgnoredHeader;
-import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.operation.DeliveryCountsOperation;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -45,12 +47,12 @@ public record QueuePartition(
         var counts = new HashMap<Integer, DeliveryCounts>();
         for (var leader : topic.byLeader().entrySet()) {
             if (silentNodes.contains(leader.getKey())) continue;
-            var request = DeliveryCountsField.request(group, topic.name(), leader.getValue());
+            var request = DELIVERY_COUNTS.requestFor(group, topic.name(), leader.getValue());
             try {
                 var response = kafka.send(leader.getKey(), Call.of(request).withVersion(DESCRIBE_OFFSETS), TIMEOUT);
                 for (var answered : response.groups().getFirst().topics())
                     for (var partition : answered.partitions())
-                        DeliveryCountsField.read(partition)
+                        DeliveryCountsOperation.read(partition)
                                 .ifPresent(known -> counts.put(partition.partitionIndex(), known));
             } catch (UnansweredException _) {
                 silentNodes.add(leader.getKey());

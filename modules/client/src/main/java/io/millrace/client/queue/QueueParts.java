@@ -1,5 +1,8 @@
 package io.millrace.client.queue;
 
+import static io.millrace.wire.operation.OtherReadersOperation.OTHER_READERS;
+import static io.millrace.wire.operation.TopicUseOperation.TOPIC_USE;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
@@ -18,9 +21,9 @@ import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
-import io.millrace.wire.OtherReadersField;
-import io.millrace.wire.TopicUseField;
-import io.millrace.wire.TopicUseField.TopicUse;
+import io.millrace.wire.operation.OtherReadersOperation;
+import io.millrace.wire.operation.TopicUseOperation;
+import io.millrace.wire.operation.TopicUseOperation.TopicUse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +55,8 @@ record QueueParts(
                 name, group, group == null ? Map.of() : begun(kafka, name), ResourceConfig.ofGroup(kafka, name, keys));
     }
 
-    /// A partition whose progress cannot be read counts as begun: to begin again would repeat its finished records.
+    /// A partition whose progress cannot be read counts as begun: to begin again would repeat its finished
+    /// records.
     static Map<String, Set<Integer>> begun(RequestSender kafka, String name) throws IOException, InterruptedException {
         var wanted =
                 new DescribeShareGroupOffsetsRequestGroup().setGroupId(name).setTopics(null);
@@ -88,18 +92,18 @@ record QueueParts(
 
     /// What a topic is to the queue; empty if the cluster does not tell.
     Optional<TopicUse> useOf(RequestSender kafka, String topic) throws IOException, InterruptedException {
-        return TopicUseField.read(
-                kafka.send(Call.of(TopicUseField.request(name, topic))).groups().getFirst());
+        var request = TOPIC_USE.request(new TopicUseOperation.Question(name, topic));
+        return TOPIC_USE.readResponse(kafka.send(Call.of(request)));
     }
 
     /// Whether other groups read a topic; empty if the cluster does not tell.
-    static Optional<OtherReadersField.Answer> otherReaders(RequestSender kafka, String topic, String queue)
+    static Optional<OtherReadersOperation.Answer> otherReaders(RequestSender kafka, String topic, String queue)
             throws IOException, InterruptedException {
-        var call = Call.of(OtherReadersField.request(new OtherReadersField.Question(topic, queue)));
+        var call = Call.of(OTHER_READERS.request(new OtherReadersOperation.Question(topic, queue)));
         return Retries.within(kafka.timeout(), () -> {
-            var all = new OtherReadersField.Answer(false, false, false, 0, 0);
+            var all = new OtherReadersOperation.Answer(false, false, false, 0, 0);
             for (int node : NodeRequests.unfencedNodes(kafka)) {
-                var answer = OtherReadersField.answer(kafka.send(node, call, kafka.timeout()));
+                var answer = OTHER_READERS.readResponse(kafka.send(node, call, kafka.timeout()));
                 if (answer.isEmpty()) return answer;
                 all = all.plus(answer.get());
             }
@@ -109,8 +113,8 @@ record QueueParts(
         });
     }
 
-    /// The settings of a topic, or of the source of a view. They are unknown only if the topic is known not to keep
-    /// its records for the queue.
+    /// The settings of a topic, or of the source of a view. They are unknown only if the topic is known not to
+    /// keep its records for the queue.
     ResourceConfig sourceOf(RequestSender kafka, String topic) throws IOException, InterruptedException {
         var source = ResourceConfig.ofTopic(kafka, topic);
         if (!source.source().equals(topic)) source = ResourceConfig.ofTopic(kafka, source.source());

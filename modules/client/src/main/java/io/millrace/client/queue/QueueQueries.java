@@ -13,7 +13,7 @@ import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.wire.FirstUse;
-import io.millrace.wire.OtherReadersField;
+import io.millrace.wire.operation.OtherReadersOperation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,10 +180,11 @@ public final class QueueQueries {
         return QueueSource.isSharedBy(kafka, QueueParts.find(kafka, name));
     }
 
-    /// Whether a queue other than `known` may read a topic or its views, also a queue that is hidden from the user.
+    /// Whether a queue other than `known` may read a topic or its views, also a queue that is hidden from the
+    /// user.
     public boolean mayHaveOtherQueues(String topic, String known) throws IOException, InterruptedException {
         return QueueParts.otherReaders(kafka, topic, known)
-                .map(OtherReadersField.Answer::hasQueues)
+                .map(OtherReadersOperation.Answer::hasQueues)
                 .orElse(true);
     }
 

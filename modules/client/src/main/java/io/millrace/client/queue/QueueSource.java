@@ -9,7 +9,7 @@ import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
 import io.millrace.wire.FirstUse;
-import io.millrace.wire.OtherReadersField;
+import io.millrace.wire.operation.OtherReadersOperation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ record QueueSource(
         ///
         /// @param others    empty if the cluster does not tell
         /// @param isCreated whether the queue exists. Others may have committed offsets since its creation
-        static Claim of(Optional<OtherReadersField.Answer> others, boolean isCreated) {
+        static Claim of(Optional<OtherReadersOperation.Answer> others, boolean isCreated) {
             if (others.isEmpty()) return SHARE;
             if (others.get().hasConsumerGroups() || others.get().hasQueues()) return isCreated ? SHARE : NONE;
             return others.get().mayHaveConsumers() ? SHARE : TAKE_OVER;

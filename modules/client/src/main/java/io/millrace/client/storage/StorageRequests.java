@@ -1,21 +1,19 @@
 package io.millrace.client.storage;
 
+import static io.millrace.client.operation.StorageOperation.STORAGE;
+
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
-import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
-import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks nodes about the object store. Methods throw a [ClientException] if the cluster refuses.
@@ -100,14 +98,12 @@ public final class StorageRequests {
     /// Empty if the node is of a release that does not know the question.
     Optional<StorageAnswer> ask(int node, StorageQuery query, Duration timeout)
             throws IOException, InterruptedException {
-        var request = PrivateTag.STORAGE.add(
-                StorageCodec.encode(query), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        var response = kafka.send(node, Call.of(request), timeout);
+        var response = kafka.send(node, Call.of(STORAGE.request(query)), timeout);
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE)
             throw ClientException.refused(
                     code, Optional.ofNullable(response.errorMessage()).filter(text -> !text.isEmpty()), SUBJECT);
-        var answer = PrivateTag.STORAGE.find(response).map(StorageCodec::decodeAnswer);
+        var answer = STORAGE.readResponse(response);
         if (answer.orElse(null) instanceof StorageAnswer.Failed(var failure, var reason))
             throw ClientException.refused(failure, Optional.of(reason), SUBJECT);
         return answer;

@@ -10,7 +10,7 @@ import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedAnswer.Counted;
 import io.millrace.model.delay.DelayedAnswer.Listed;
 import io.millrace.model.delay.DelayedQuery;
-import io.millrace.wire.DelayedRecordsField;
+import io.millrace.wire.operation.DelayedRecordsOperation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,11 +19,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Counts, lists and purges the delayed records of a topic that wait. Any node answers; the client needs the right to
-/// describe, to read or to delete the topic.
+/// Counts, lists and purges the delayed records of a topic that wait. Any node answers; the client needs the right
+/// to describe, to read or to delete the topic.
 ///
-/// Each method takes the id that the topic must have, or `Uuid.ZERO_UUID` for whichever topic has the name. It throws a
-/// [ClientException] if the cluster refuses.
+/// Each method takes the id that the topic must have, or `Uuid.ZERO_UUID` for whichever topic has the name. It
+/// throws a [ClientException] if the cluster refuses.
 public final class DelayedRecordQueries {
     /// How long to wait for one response. A node may have to read a long log.
     public static final Duration TIMEOUT = Duration.ofSeconds(25);
@@ -66,12 +66,12 @@ public final class DelayedRecordQueries {
 
     private DelayedAnswer ask(String topic, Uuid topicId, DelayedQuery query, Operation needed)
             throws IOException, InterruptedException {
-        var question = new DelayedRecordsField.Question(topic, topicId, DelayedRecordsField.ALL_LOGS, query);
+        var question = new DelayedRecordsOperation.Question(topic, topicId, DelayedRecordsOperation.ALL_LOGS, query);
         long deadlineNs = System.nanoTime() + RETRY_TIME.toNanos();
         while (true) {
             var response = kafka.send(
-                    new Call<>(DelayedRecordsField.request(question), question.version(), ApiMessage.class), TIMEOUT);
-            var answer = DelayedRecordsField.answer(response);
+                    new Call<>(question.operation().request(question), question.version(), ApiMessage.class), TIMEOUT);
+            var answer = question.operation().answerOrFailure(response);
             if (!(answer instanceof DelayedAnswer.Failed(var code, var reason))) return answer;
             if (code == Errors.TOPIC_AUTHORIZATION_FAILED)
                 throw TopicMetadata.refusal(kafka, code, topic, "topic " + topic, needed);

@@ -5,11 +5,10 @@ import io.millrace.client.FieldNames;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
-import io.millrace.metadata.activity.ClientCodec;
+import io.millrace.client.operation.ActivityOperation;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.KeyReport;
-import io.millrace.wire.ActivityField;
 import io.millrace.wire.Partitioner;
 import io.millrace.wire.PrivateTag;
 import java.util.Collections;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /// How clients have lately placed the keys of a topic, as its leaders have recognised it.
@@ -49,17 +47,16 @@ public record KeyWriters(TopicKeys keys, List<KeyReport> reports, boolean isComp
         for (var partition : topic.partitions())
             if (partition.leaderId() >= 0 && isAsked.test(partition.partitionIndex()))
                 leaders.add(partition.leaderId());
-        var request = ActivityField.KEYS.add(
-                ClientCodec.encode(ClientQuery.of("", topic.name())), new DescribeClusterRequestData());
+        var request = ActivityOperation.KEYS.request(ClientQuery.of("", topic.name()));
         var answers = NodeRequests.sendToAll(
                 leaders,
-                node -> ActivityField.KEYS.find(
+                node -> ActivityOperation.KEYS.readResponse(
                         kafka.send(node, Call.of(request).withVersion(0), kafka.figureTimeout())));
         answers.values().removeIf(Optional::isEmpty);
         return new KeyWriters(
                 TopicKeys.of(topic),
                 answers.values().stream()
-                        .flatMap(answer -> ClientCodec.decodeKeys(answer.orElseThrow()).stream())
+                        .flatMap(answer -> answer.orElseThrow().stream())
                         .toList(),
                 topic.partitions().stream().allMatch(partition -> answers.containsKey(partition.leaderId())));
     }

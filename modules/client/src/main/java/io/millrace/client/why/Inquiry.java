@@ -13,6 +13,7 @@ import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
 import io.millrace.client.group.StartPositions;
 import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.operation.ActivityOperation;
 import io.millrace.client.queue.QueuePartition;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
@@ -23,8 +24,6 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.activity.ClientCodec;
-import io.millrace.metadata.activity.ConditionsCodec;
 import io.millrace.model.ConsumerLag;
 import io.millrace.model.DeletedUnread;
 import io.millrace.model.EmptyRange;
@@ -33,7 +32,6 @@ import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.Conditions;
 import io.millrace.model.activity.GroupEvent;
 import io.millrace.model.activity.ReaderReport;
-import io.millrace.wire.ActivityField;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
@@ -215,8 +213,8 @@ public final class Inquiry {
     /// The topics for which the clients of a group have asked in vain. librdkafka leaves them out of its
     /// subscription, and does not join if no topic remains.
     private Set<String> unknownTopics(ClientQuery ofGroup) throws IOException, InterruptedException {
-        var seekers = nodes.askAll(ActivityField.READERS, ofGroup).stream()
-                .flatMap(answer -> ClientCodec.decodeReaders(answer).stream())
+        var seekers = nodes.askAll(ActivityOperation.READERS, ofGroup).stream()
+                .flatMap(List::stream)
                 .filter(ReaderReport::seeksGroup)
                 .map(ReaderReport::identity)
                 .collect(Collectors.toSet());
@@ -448,7 +446,7 @@ public final class Inquiry {
     }
 
     private Stream<Conditions> conditions(ClientQuery query) throws IOException, InterruptedException {
-        return nodes.askAll(ActivityField.CONDITIONS, query).stream().map(ConditionsCodec::decode);
+        return nodes.askAll(ActivityOperation.CONDITIONS, query).stream();
     }
 
     private boolean isLate() {

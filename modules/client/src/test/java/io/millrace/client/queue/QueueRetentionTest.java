@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.queue.QueueSource.Claim;
 import io.millrace.client.topic.TopicSpec;
-import io.millrace.wire.OtherReadersField.Answer;
+import io.millrace.wire.operation.OtherReadersOperation.Answer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,15 @@
 package io.millrace.link.cluster;
 
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
+
 import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.connection.Call;
 import io.millrace.model.Task;
 import io.millrace.queue.sharestate.ShareStateField;
-import io.millrace.wire.DeliveryCountsField;
 import io.millrace.wire.ListedCoordinatorsField;
 import io.millrace.wire.OwnOffsetField;
 import io.millrace.wire.SkippedEndField;
+import io.millrace.wire.operation.DeliveryCountsOperation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +22,6 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -213,20 +214,13 @@ public final class GroupRequests {
 
     /// Whether workers of a share group hold records of a partition. Only Millrace tells that.
     public static Task<Boolean> hasLockedRecords(Brokers brokers, String group, PartitionAddress partition) {
-        var topic = new DescribeShareGroupOffsetsRequestTopic()
-                .setTopicName(partition.topic())
-                .setPartitions(List.of(partition.index()));
-        var request = new DescribeShareGroupOffsetsRequestData()
-                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
-                        .setGroupId(group)
-                        .setTopics(List.of(topic))));
-        DeliveryCountsField.request(request);
+        var request = DELIVERY_COUNTS.requestFor(group, partition.topic(), List.of(partition.index()));
         var call = Call.of(request, 0, 0, DescribeShareGroupOffsetsResponseData.class);
         return brokers.send(partition.leader(), call)
                 .then(response -> response.groups().getFirst().topics().stream()
                         .findFirst()
                         .flatMap(found ->
-                                DeliveryCountsField.read(found.partitions().getFirst()))
+                                DeliveryCountsOperation.read(found.partitions().getFirst()))
                         .map(counts -> Task.of(counts.inFlight() > 0))
                         .orElseGet(() -> Task.failed(
                                 "the leader of " + partition.name() + " does not count its locked records")));

@@ -1,8 +1,9 @@
 package io.millrace.link.cluster;
 
+import static io.millrace.link.query.LinkQueryOperation.LINK_QUERY;
+
 import io.millrace.link.connection.Call;
 import io.millrace.link.query.LinkQuery;
-import io.millrace.link.query.LinkQueryField;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Task;
@@ -26,11 +27,11 @@ public final class LinkQueries {
     private LinkQueries() {}
 
     public static <R extends LinkReport> Task<R> ask(Sender sender, LinkQuery query, Class<R> type) {
-        var call = Call.of(LinkQueryField.request(query), 0, 0, ListPartitionReassignmentsResponseData.class);
+        var call = Call.of(LINK_QUERY.request(query), 0, 0, ListPartitionReassignmentsResponseData.class);
         return sender.send(call).then(response -> {
             if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code())
                 return Task.failed("the link's user needs permission to describe the cluster at the source");
-            var report = LinkQueryField.report(response).orElse(null);
+            var report = LINK_QUERY.readResponse(response).orElse(null);
             if (type.isInstance(report)) return Task.of(type.cast(report));
             return Task.failed(
                     report instanceof LinkReport.Failed(var reason)

@@ -1,5 +1,7 @@
 package io.millrace.link.cutover;
 
+import static io.millrace.wire.operation.DelayedRecordsOperation.DELAYED_PURGE;
+
 import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
@@ -23,7 +25,7 @@ import io.millrace.model.Task;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.link.MirrorState;
-import io.millrace.wire.DelayedRecordsField;
+import io.millrace.wire.operation.DelayedRecordsOperation;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -88,11 +90,11 @@ public record Rewind(
     /// The new source has the records that wait here, or they are saved.
     private Task<?> purgeDelayed(MirroredTopic mirror) {
         if (!mirror.hasDelays(cluster.image()) || !cluster.image().links().isReadOnly(mirror.id())) return Task.done();
-        var purge = new DelayedRecordsField.Question(
-                mirror.name(), mirror.id(), DelayedRecordsField.ALL_LOGS, new DelayedQuery.Purge());
-        var call = Call.of(DelayedRecordsField.request(purge), purge.version(), purge.version(), ApiMessage.class);
+        var purge = new DelayedRecordsOperation.Question(
+                mirror.name(), mirror.id(), DelayedRecordsOperation.ALL_LOGS, new DelayedQuery.Purge());
+        var call = Call.of(DELAYED_PURGE.request(purge), purge.version(), purge.version(), ApiMessage.class);
         return cluster.send(cluster.nodeId(), call)
-                .then(response -> DelayedRecordsField.answer(response) instanceof DelayedAnswer.Failed failed
+                .then(response -> DELAYED_PURGE.answerOrFailure(response) instanceof DelayedAnswer.Failed failed
                         ? Task.failed(failed.reason())
                         : Task.done());
     }
@@ -128,8 +130,8 @@ public record Rewind(
         return advance(mirror, isTruncating ? MirrorState.COPYING : MirrorState.TRUNCATING, 0);
     }
 
-    /// The source may be lost during the new copy, so all records are archived first. That includes a truncation which
-    /// an upload has made impossible at the last moment.
+    /// The source may be lost during the new copy, so all records are archived first. That includes a truncation
+    /// which an upload has made impossible at the last moment.
     ///
     /// @param sourcePartitions 0 while the source does not answer
     private Task<ControllerResponse> copyAnew(MirroredTopic mirror, int sourcePartitions) {

@@ -15,8 +15,8 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.wire.DelayedRecordsField;
-import io.millrace.wire.DelayedRecordsField.Question;
+import io.millrace.wire.operation.DelayedRecordsOperation;
+import io.millrace.wire.operation.DelayedRecordsOperation.Question;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class DelayedQueries {
         if (refusal != null) return Promise.completed(refusal);
         var topic = image.topic(question.topic()).orElseThrow();
         var logs = image.topic(TopicNameRules.DELAYED_RECORDS);
-        if (question.log() != DelayedRecordsField.ALL_LOGS)
+        if (question.log() != DelayedRecordsOperation.ALL_LOGS)
             return logs.filter(found -> found.partition(question.log()).isPresent())
                     .map(found ->
                             askQueue(caller, new PartitionId(found.id(), question.log()), topic.id(), question.query()))
@@ -97,10 +97,11 @@ public final class DelayedQueries {
             return Promise.completed(new Failed(
                     Errors.LEADER_NOT_AVAILABLE,
                     "partition %d of %s has no leader".formatted(log.index(), TopicNameRules.DELAYED_RECORDS)));
+        var operation = question.operation();
         return clients.apply(caller)
-                .send(leader, question.api(), question.version(), DelayedRecordsField.request(question), TIMEOUT)
+                .send(leader, operation.carrier(), question.version(), operation.request(question), TIMEOUT)
                 .map(outcome -> outcome instanceof BrokerClient.Outcome.Response(var response)
-                        ? DelayedRecordsField.answer(response)
+                        ? operation.answerOrFailure(response)
                         : new Failed(
                                 Errors.REQUEST_TIMED_OUT,
                                 "node %d, which has delayed records, does not respond".formatted(leader)));

@@ -7,48 +7,37 @@ import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
-import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.DeliveryCountsField;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.DeliveryCountsOperation;
+import io.millrace.wire.operation.Reply;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Answers a DescribeShareGroupOffsets with a [DeliveryCountsField], for the partitions that this node leads. All
-/// other requests go to the handler that describes offsets.
-public final class DeliveryCountsHandler
-        implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
-    private final ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> offsets;
+/// Answers a [DeliveryCountsOperation] for the partitions that this node leads.
+public final class DeliveryCountsHandler {
+
     private final ShareDeliveries deliveries;
     private final ShareStateStore states;
 
-    /// @param offsets handles all other requests
-    public DeliveryCountsHandler(
-            ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> offsets,
-            ShareRequests requests,
-            ShareStateStore states) {
-        this.offsets = offsets;
+    public DeliveryCountsHandler(ShareRequests requests, ShareStateStore states) {
         this.deliveries = requests.deliveries();
         this.states = states;
     }
 
-    @Override
-    public Promise<DescribeShareGroupOffsetsResponseData> handle(
-            RequestContext context, DescribeShareGroupOffsetsRequestData request) {
-        if (!DeliveryCountsField.isRequested(request)) return offsets.handle(context, request);
-        return Promise.allOf(request.groups(), group -> describe(context, group))
-                .map(groups -> new DescribeShareGroupOffsetsResponseData().setGroups(groups));
+    public Promise<Reply<List<DescribeShareGroupOffsetsResponseGroup>>> answer(
+            RequestContext context, List<DescribeShareGroupOffsetsRequestGroup> groups) {
+        return Promise.allOf(groups, group -> describe(context, group)).map(Reply::of);
     }
 
     private Promise<DescribeShareGroupOffsetsResponseGroup> describe(
@@ -105,7 +94,7 @@ public final class DeliveryCountsHandler
         return askOwner(context, key, owner -> owner.count(key, found), Optional.<DeliveryCounts>empty())
                 .map(counts -> {
                     counts.ifPresentOrElse(
-                            known -> DeliveryCountsField.write(known, response),
+                            known -> DeliveryCountsOperation.write(known, response),
                             () -> refuse(context, response, Errors.NOT_LEADER_OR_FOLLOWER));
                     return counts.isPresent();
                 });

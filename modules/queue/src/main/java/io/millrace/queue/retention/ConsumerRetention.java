@@ -1,5 +1,7 @@
 package io.millrace.queue.retention;
 
+import static io.millrace.queue.retention.GroupPositionsOperation.GROUP_POSITIONS;
+
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
 import io.millrace.metadata.image.ClusterLevel;
@@ -13,7 +15,6 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
-import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -141,10 +142,8 @@ public final class ConsumerRetention {
 
     /// A leader of an older release would make a consumer of a view reset its position at deleted hidden records.
     private ListGroupsRequestData request(List<PositionQuery> queries) {
-        var request = GroupPositionsField.newRequest(queries);
-        return shard.image().level().includes(ClusterLevel.PAUSED_FETCHES)
-                ? PrivateTag.SKIPS_HIDDEN.add(request)
-                : request;
+        boolean skipsHidden = shard.image().level().includes(ClusterLevel.PAUSED_FETCHES);
+        return GROUP_POSITIONS.request(new GroupPositionsOperation.Question(queries, skipsHidden));
     }
 
     /// A node that does not respond has not answered for any of its coordinators.
@@ -152,7 +151,7 @@ public final class ConsumerRetention {
         var none = GroupPositions.none(queries);
         if (!(outcome instanceof Outcome.Response(ListGroupsResponseData response))) return none;
         try {
-            GroupPositionsField.read(response).ifPresent(none::add);
+            GROUP_POSITIONS.readResponse(response).ifPresent(none::add);
             invalidNodes.remove(node);
             return none;
         } catch (IllegalArgumentException e) {

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /// @param coordinators those that have answered, by partition of `__consumer_offsets`
 /// @param slowest      for each query the slowest group in each partition. It has no partitions if these
 ///                     coordinators know no such group
-record GroupPositions(Set<Integer> coordinators, List<Map<Integer, GroupPosition>> slowest) {
+public record GroupPositions(Set<Integer> coordinators, List<Map<Integer, GroupPosition>> slowest) {
 
     /// No answer yet.
     static GroupPositions none(int queries) {

@@ -7,27 +7,20 @@ import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
-import io.millrace.model.access.Operation;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.replica.Shard;
-import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
-import io.millrace.request.SequentialHandler;
 import io.millrace.request.coordinator.GroupErrorMapping;
-import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Tells other nodes how far the groups of this node have consumed topics. All other ListGroups requests go to the
-/// handler that lists groups.
-public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequestData, ListGroupsResponseData> {
+/// Tells other nodes how far the groups of this node have consumed topics.
+public final class GroupPositionsHandler {
 
     /// Asks the group coordinators of this node.
     @FunctionalInterface
@@ -38,44 +31,22 @@ public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequest
         Promise<Map<Integer, GroupResponse>> findPositions(Shard caller, List<PositionQuery> queries);
     }
 
-    private final ApiHandler<ListGroupsRequestData, ListGroupsResponseData> listing;
-    private final SequentialHandler<ListGroupsRequestData, ListGroupsResponseData> finding;
     private final Coordinators coordinators;
     private final ShareStateStore shareStates;
 
-    /// @param listing     handles all other requests
     /// @param shareStates the state of share groups
-    /// @param loops       the number of event loops
-    public GroupPositionsHandler(
-            ApiHandler<ListGroupsRequestData, ListGroupsResponseData> listing,
-            Coordinators coordinators,
-            ShareStateStore shareStates,
-            int loops) {
-        this.listing = listing;
-        this.finding = new SequentialHandler<>(this::find, loops, _ -> true);
+    public GroupPositionsHandler(Coordinators coordinators, ShareStateStore shareStates) {
         this.coordinators = coordinators;
         this.shareStates = shareStates;
     }
 
-    @Override
-    public Promise<ListGroupsResponseData> handle(RequestContext context, ListGroupsRequestData request) {
-        return (GroupPositionsField.isRequested(request) ? finding : listing).handle(context, request);
-    }
-
-    private Promise<ListGroupsResponseData> find(RequestContext context, ListGroupsRequestData request) {
-        if (!context.access().allowsInCluster(Operation.CLUSTER_ACTION))
-            return refused(context, Errors.CLUSTER_AUTHORIZATION_FAILED);
-        List<PositionQuery> queries;
-        try {
-            queries = GroupPositionsField.readQueries(request);
-        } catch (IllegalArgumentException _) {
-            return refused(context, Errors.INVALID_REQUEST);
-        }
-        boolean skipsHidden = PrivateTag.SKIPS_HIDDEN.isIn(request);
+    public Promise<Reply<GroupPositions>> answer(RequestContext context, GroupPositionsOperation.Question question) {
+        var queries = question.queries();
         return coordinators
-                .findPositions(context.shard(), skipsHidden ? skippingHidden(context.image(), queries) : queries)
+                .findPositions(
+                        context.shard(), question.skipsHidden() ? skippingHidden(context.image(), queries) : queries)
                 .flatMap(responses -> positions(context.shard(), queries, responses))
-                .map(GroupPositionsField::newResponse);
+                .map(Reply::of);
     }
 
     /// A member may not have fetched the offsets that have nothing to read yet. Only in a view does it go on after
@@ -88,11 +59,6 @@ public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequest
                             query.topic(), query.group(), !image.sourceId(id).equals(id));
                 })
                 .toList();
-    }
-
-    private static Promise<ListGroupsResponseData> refused(RequestContext context, Errors code) {
-        return Promise.completed(new ListGroupsResponseData()
-                .setErrorCode(context.countError(code).code()));
     }
 
     /// The answers of all coordinators together. One that refuses may be loading, or has been replaced.

@@ -8,12 +8,11 @@ import io.millrace.coordinator.group.state.GroupResponse.PositionsFound;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
-import io.millrace.model.access.Operation;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
-import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.OtherReadersField;
+import io.millrace.wire.operation.OtherReadersOperation;
+import io.millrace.wire.operation.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,32 +21,21 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 
-/// Answers a ListGroups with an [OtherReadersField].
+/// Answers an [OtherReadersOperation].
 ///
-/// @param others handles all other requests
 /// @param submitToAll submits a command to every group coordinator of this node
 public record OtherReadersHandler(
-        ApiHandler<ListGroupsRequestData, ListGroupsResponseData> others,
         GroupPositionsHandler.Coordinators coordinators,
         BiFunction<Shard, LongFunction<GroupCommand>, Promise<Map<Integer, GroupResponse>>> submitToAll,
-        Shards shards)
-        implements ApiHandler<ListGroupsRequestData, ListGroupsResponseData> {
+        Shards shards) {
 
     /// In these states the subscriptions of a classic group may be unknown, so that it is listed for every topic.
     /// What such a group has read is known from its fetches.
     private static final Set<String> STATES_WITHOUT_SUBSCRIPTION = Set.of("Empty", "PreparingRebalance");
 
-    @Override
-    public Promise<ListGroupsResponseData> handle(RequestContext context, ListGroupsRequestData request) {
-        var question = OtherReadersField.question(request).orElse(null);
-        if (question == null
-                || !context.access().allowsForTopic(Operation.DESCRIBE, question.topic())
-                || (!question.queue().isEmpty()
-                        && !context.access().allowsForGroup(Operation.DESCRIBE, question.queue())))
-            return others.handle(context, request);
+    public Promise<Reply<OtherReadersOperation.Answer>> answer(
+            RequestContext context, OtherReadersOperation.Question question) {
         int all = context.image()
                 .topic(TopicNameRules.CONSUMER_OFFSETS)
                 .map(offsets -> offsets.partitions().size())
@@ -59,8 +47,7 @@ public record OtherReadersHandler(
             for (var query : queries)
                 signs.add(mayHaveSubscribers(context, query.topic().topic(), question.queue()));
             return Promise.allOf(signs)
-                    .map(found -> OtherReadersField.response(
-                            answer(responses.values(), question.queue(), found.contains(true), all)));
+                    .map(found -> Reply.of(combine(responses.values(), question.queue(), found.contains(true), all)));
         });
     }
 
@@ -103,7 +90,7 @@ public record OtherReadersHandler(
     }
 
     /// A coordinator that refuses may be loading, or has been replaced.
-    private static OtherReadersField.Answer answer(
+    private static OtherReadersOperation.Answer combine(
             Collection<GroupResponse> responses, String queue, boolean mayHaveConsumers, int all) {
         boolean hasConsumerGroups = false;
         boolean hasQueues = false;
@@ -116,6 +103,6 @@ public record OtherReadersHandler(
                 hasQueues |= found.shareGroups().keySet().stream().anyMatch(group -> !group.equals(queue));
             }
         }
-        return new OtherReadersField.Answer(hasConsumerGroups, hasQueues, mayHaveConsumers, answered, all);
+        return new OtherReadersOperation.Answer(hasConsumerGroups, hasQueues, mayHaveConsumers, answered, all);
     }
 }

@@ -8,37 +8,23 @@ import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
-import io.millrace.request.ApiHandler;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.TopicUseField;
-import io.millrace.wire.TopicUseField.TopicUse;
-import java.util.List;
+import io.millrace.wire.operation.Reply;
+import io.millrace.wire.operation.TopicUseOperation;
+import io.millrace.wire.operation.TopicUseOperation.TopicUse;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 
-/// Answers a DescribeShareGroupOffsets with a [TopicUseField]: about a topic that the user may describe, or about the
-/// dead-letter topic of the group. The answer names no other group.
-///
-/// @param others handles all other requests
-public record TopicUseHandler(
-        ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> others,
-        EffectiveConfig configs)
-        implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
+/// Answers a [TopicUseOperation] about a topic that the user may describe, or about the dead-letter topic of the
+/// group. The answer names no other group.
+public record TopicUseHandler(EffectiveConfig configs) {
 
-    @Override
-    public Promise<DescribeShareGroupOffsetsResponseData> handle(
-            RequestContext context, DescribeShareGroupOffsetsRequestData request) {
-        var topic = TopicUseField.topicOf(request).orElse(null);
-        if (topic == null || request.groups().size() != 1) return others.handle(context, request);
-        var group = request.groups().getFirst().groupId();
-        var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(group);
-        if (context.access().allowsForTopic(Operation.DESCRIBE, topic) || sendsTo(context.image(), group, topic))
-            TopicUseField.write(useOf(context.image(), group, topic), answer);
-        return Promise.completed(new DescribeShareGroupOffsetsResponseData().setGroups(List.of(answer)));
+    public Promise<Reply<TopicUse>> answer(RequestContext context, TopicUseOperation.Question question) {
+        var image = context.image();
+        boolean mayKnow = context.access().allowsForTopic(Operation.DESCRIBE, question.topic())
+                || sendsTo(image, question.group(), question.topic());
+        return Promise.completed(mayKnow ? Reply.of(useOf(image, question.group(), question.topic())) : Reply.none());
     }
 
     private TopicUse useOf(ClusterImage image, String group, String name) {

@@ -5,7 +5,7 @@
 ///
 /// - **Leaders** [ConsumerRetention] does that every few seconds, for the partitions of a [ConsumedTopic].
 ///   [HeldRecordGauges] exports which group keeps how many records.
-/// - **Coordinators** [GroupPositionsHandler] answers, in a field of ListGroups ([GroupPositionsField]).
+/// - **Coordinators** [GroupPositionsHandler] answers the [GroupPositionsOperation].
 ///
 /// The deletion itself is in [io.millrace.replica.ConsumedRecords].
 @NullMarked

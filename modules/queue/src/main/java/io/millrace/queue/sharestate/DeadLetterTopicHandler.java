@@ -4,48 +4,28 @@ import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
-import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.DeadLetterTopicField;
+import io.millrace.wire.operation.DeadLetterTopicOperation;
+import io.millrace.wire.operation.Done;
+import io.millrace.wire.operation.Reply;
 import java.util.List;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Answers an AlterShareGroupOffsets with a [DeadLetterTopicField]. A dead-letter topic that exists keeps its
-/// retention.
-///
-/// @param others handles all other requests
-public record DeadLetterTopicHandler(
-        ApiHandler<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData> others,
-        DeadLetterTopics topics)
-        implements ApiHandler<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData> {
+/// Answers a [DeadLetterTopicOperation]. A dead-letter topic that exists keeps its retention.
+public record DeadLetterTopicHandler(DeadLetterTopics topics) {
 
-    @Override
-    public Promise<AlterShareGroupOffsetsResponseData> handle(
-            RequestContext context, AlterShareGroupOffsetsRequestData request) {
-        var retentionMs = DeadLetterTopicField.retentionMs(request).orElse(null);
-        if (retentionMs == null) return others.handle(context, request);
-        if (request.groupId().isEmpty()) return Promise.completed(response(context, Errors.INVALID_GROUP_ID));
-        var name = request.topics().stream()
-                .map(topic -> topic.topicName())
-                .filter(topic -> context.access().allowsForTopic(Operation.READ, topic))
-                .findFirst();
-        if (name.isEmpty()) return Promise.completed(response(context, Errors.TOPIC_AUTHORIZATION_FAILED));
-        var consumed = context.image().shareableTopic(name.get());
-        if (consumed.isEmpty()) return Promise.completed(response(context, Errors.UNKNOWN_TOPIC_OR_PARTITION));
-        var retention = new ConfigEntry(TopicSettings.RETENTION.name(), retentionMs.toString());
+    public Promise<Reply<Done>> answer(RequestContext context, DeadLetterTopicOperation.Creation creation) {
+        var group = creation.group();
+        if (group.isEmpty()) return Promise.completed(Reply.refused(Errors.INVALID_GROUP_ID, ""));
+        var consumed = context.image().shareableTopic(creation.consumed());
+        if (consumed.isEmpty()) return Promise.completed(Reply.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, ""));
+
+        var retention = new ConfigEntry(TopicSettings.RETENTION.name(), Long.toString(creation.retentionMs()));
         // a mere reader gets the topic that its first rejection would create
-        boolean mayChoose = context.access().allowsForGroup(Operation.ALTER_CONFIGS, request.groupId());
-        return topics.find(
-                        context.shard(), request.groupId(), consumed.get(), mayChoose ? List.of(retention) : List.of())
+        boolean mayChoose = context.access().allowsForGroup(Operation.ALTER_CONFIGS, group);
+        return topics.find(context.shard(), group, consumed.get(), mayChoose ? List.of(retention) : List.of())
                 .map(target -> target instanceof DeadLetterTopics.Target.Refused(var code, var reason)
-                        ? response(context, code).setErrorMessage(reason)
-                        : response(context, Errors.NONE));
-    }
-
-    private static AlterShareGroupOffsetsResponseData response(RequestContext context, Errors code) {
-        return new AlterShareGroupOffsetsResponseData()
-                .setErrorCode(context.countError(code).code());
+                        ? Reply.refused(code, reason)
+                        : Reply.of(new Done()));
     }
 }

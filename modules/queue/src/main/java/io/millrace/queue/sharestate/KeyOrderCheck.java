@@ -1,5 +1,7 @@
 package io.millrace.queue.sharestate;
 
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
+
 import io.millrace.config.ConfigValues;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
@@ -16,8 +18,8 @@ import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.replica.Shard;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.wire.DelayedRecordsField;
-import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.operation.DelayedRecordsOperation;
+import io.millrace.wire.operation.DeliveryCountsOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,8 +32,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Refuses the changes of a topic by which new records would pass earlier records of their key, in a share group with
-/// `share.order=key`. Progress that cannot be read counts as unfinished. Runs on the loop of the caller.
+/// Refuses the changes of a topic by which new records would pass earlier records of their key, in a share group
+/// with `share.order=key`. Progress that cannot be read counts as unfinished. Runs on the loop of the caller.
 ///
 /// A refusal does not name the group, which the user may not be allowed to know.
 ///
@@ -125,8 +127,8 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
     }
 
     private Promise<Boolean> hasNoDelayed(Shard caller, Topic topic) {
-        var question = new DelayedRecordsField.Question(
-                topic.name(), topic.id(), DelayedRecordsField.ALL_LOGS, new DelayedQuery.Count());
+        var question = new DelayedRecordsOperation.Question(
+                topic.name(), topic.id(), DelayedRecordsOperation.ALL_LOGS, new DelayedQuery.Count());
         return delayed.answer(caller, question)
                 .map(answer -> answer instanceof DelayedAnswer.Counted counted && counted.records() == 0);
     }
@@ -144,7 +146,7 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
 
     private Promise<Boolean> askLeader(Shard caller, Reader reader, int leader, List<Integer> partitions) {
         var request =
-                DeliveryCountsField.request(reader.group(), reader.consumed().name(), partitions);
+                DELIVERY_COUNTS.requestFor(reader.group(), reader.consumed().name(), partitions);
         return clients.apply(caller)
                 .send(leader, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, DESCRIBE_OFFSETS, request, TIMEOUT)
                 .map(outcome ->
@@ -156,7 +158,7 @@ public record KeyOrderCheck(ShareStateStore states, DelayedQueries delayed, Func
         return response.groups().stream()
                 .flatMap(group -> group.topics().stream())
                 .flatMap(topic -> topic.partitions().stream())
-                .flatMap(partition -> DeliveryCountsField.read(partition).stream())
+                .flatMap(partition -> DeliveryCountsOperation.read(partition).stream())
                 .filter(counts -> counts.ready() + counts.inFlight() + counts.retrying() == 0
                         && counts.stall() != DeliveryStall.OPEN_TRANSACTION)
                 .count();

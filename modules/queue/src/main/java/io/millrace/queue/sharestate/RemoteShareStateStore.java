@@ -1,12 +1,14 @@
 package io.millrace.queue.sharestate;
 
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
+
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.operation.DeliveryCountsOperation;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.Function;
@@ -80,13 +82,13 @@ final class RemoteShareStateStore implements ShareStateStore {
         var topic = caller.image().readableTopic(partition.topicId());
         var led = topic.flatMap(found -> found.partition(partition.partition())).filter(PartitionState::hasLeader);
         if (led.isEmpty()) return Promise.completed(false);
-        var request = DeliveryCountsField.finishedRequest(
+        var request = DELIVERY_COUNTS.finishedRequest(
                 partition.group(), topic.orElseThrow().name(), partition.partition());
         return clients.apply(caller)
                 .send(led.get().leader(), LEADER_CHANNEL, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, request)
                 .map(outcome ->
                         outcome instanceof BrokerClient.Outcome.Response(DescribeShareGroupOffsetsResponseData response)
-                                && DeliveryCountsField.isFinished(response, partition.topicId()));
+                                && DeliveryCountsOperation.isFinished(response, partition.topicId()));
     }
 
     @Override

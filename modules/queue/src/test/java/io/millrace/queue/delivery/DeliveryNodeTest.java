@@ -1,8 +1,8 @@
 package io.millrace.queue.delivery;
 
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterLevel;
@@ -21,10 +21,11 @@ import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordedMetrics;
 import io.millrace.request.SessionLimits;
 import io.millrace.request.ShardFixture;
+import io.millrace.request.TestOperations;
 import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
-import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.operation.DeliveryCountsOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,9 +33,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,15 +100,11 @@ abstract class DeliveryNodeTest {
 
     /// The counts of partition 0, as an administrator gets them.
     DeliveryCounts counts() {
-        var topic = new DescribeShareGroupOffsetsRequestTopic()
-                .setTopicName("orders")
-                .setPartitions(List.of(0));
-        var group =
-                new DescribeShareGroupOffsetsRequestGroup().setGroupId("app").setTopics(List.of(topic));
-        var request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(group));
-        DeliveryCountsField.request(request);
-        var response = new DeliveryCountsHandler((_, _) -> fail("not for offsets"), requests, states)
-                .handle(TestRequests.of(1, fixture.shard(0)), request);
+        var response = TestOperations.respond(
+                DELIVERY_COUNTS,
+                new DeliveryCountsHandler(requests, states)::answer,
+                TestRequests.of(1, fixture.shard(0)),
+                DELIVERY_COUNTS.requestFor("app", "orders", List.of(0)));
         fixture.runAll();
         var partition = response.value()
                 .groups()
@@ -119,7 +113,7 @@ abstract class DeliveryNodeTest {
                 .getFirst()
                 .partitions()
                 .getFirst();
-        return DeliveryCountsField.read(partition).orElseThrow();
+        return DeliveryCountsOperation.read(partition).orElseThrow();
     }
 
     /// Appends a batch as a node does, without checks.

@@ -2,8 +2,8 @@ package io.millrace.queue.delivery;
 
 import static io.millrace.coordinator.delivery.AcknowledgeType.ACCEPT;
 import static io.millrace.coordinator.delivery.AcknowledgeType.REJECT;
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.MetadataRecord;
@@ -15,8 +15,9 @@ import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.request.ShardFixture;
+import io.millrace.request.TestOperations;
 import io.millrace.request.TestRequests;
-import io.millrace.wire.DeliveryCountsField;
+import io.millrace.wire.operation.DeliveryCountsOperation;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -39,12 +40,13 @@ class SplitWaitTest extends DeliveryNodeTest {
         append(1);
         fixture.append(2, 10);
         sealAt(1);
-        states.leaders = parent -> new DeliveryCountsHandler((_, _) -> fail("not for offsets"), requests, states)
-                .handle(
+        states.leaders = parent -> TestOperations.respond(
+                        DELIVERY_COUNTS,
+                        new DeliveryCountsHandler(requests, states)::answer,
                         TestRequests.of(1, fixture.shard(0)),
-                        DeliveryCountsField.finishedRequest(
+                        DELIVERY_COUNTS.finishedRequest(
                                 "app", parent.topicId().equals(VIEW) ? "view" : "orders", parent.partition()))
-                .map(response -> DeliveryCountsField.isFinished(response, parent.topicId()));
+                .map(response -> DeliveryCountsOperation.isFinished(response, parent.topicId()));
     }
 
     private void change(Split split) {

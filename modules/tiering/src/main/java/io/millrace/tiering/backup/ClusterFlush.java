@@ -1,5 +1,7 @@
 package io.millrace.tiering.backup;
 
+import static io.millrace.client.operation.StorageOperation.STORAGE;
+
 import io.millrace.config.TopicSettings;
 import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.PartitionState;
@@ -7,7 +9,6 @@ import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -21,7 +22,6 @@ import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.read.StoredObjects;
-import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,15 +35,14 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/// Has the leaders upload the records that they have now, and then takes a backup. Belongs to the first event loop.
+/// Has the leaders upload the records that they have now, and then takes a backup. Belongs to the first event
+/// loop.
 ///
-/// Invariant: a partition counts as flushed only when this node's image has its upload, so the backup names it. Its
-/// target is the end of the leader's log, because a new leader does not know yet what is committed.
+/// Invariant: a partition counts as flushed only when this node's image has its upload, so the backup names it.
+/// Its target is the end of the leader's log, because a new leader does not know yet what is committed.
 public final class ClusterFlush {
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -228,16 +227,11 @@ public final class ClusterFlush {
     }
 
     private Promise<Boolean> ask(int node, List<StorageQuery.Upload.Target> targets) {
-        var request = PrivateTag.STORAGE.add(
-                StorageCodec.encode(new StorageQuery.Upload(
-                        targets, topics == null ? 0 : access.image().index())),
-                new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        var sent = cluster.send(
-                node, ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, request, ListPartitionReassignmentsResponseData.class);
+        var request = STORAGE.request(new StorageQuery.Upload(
+                targets, topics == null ? 0 : access.image().index()));
+        var sent = cluster.send(node, STORAGE.carrier(), 0, request, ListPartitionReassignmentsResponseData.class);
         return sent.map(response -> {
-            var answer = response.flatMap(PrivateTag.STORAGE::find)
-                    .map(StorageCodec::decodeAnswer)
-                    .orElse(null);
+            var answer = response.flatMap(STORAGE::readResponse).orElse(null);
             if (answer instanceof StorageAnswer.Uploading(var partitions)) partitions.forEach(this::onProgress);
             else {
                 var problem = answer instanceof StorageAnswer.Failed failed

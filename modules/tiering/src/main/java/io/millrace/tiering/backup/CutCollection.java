@@ -1,5 +1,7 @@
 package io.millrace.tiering.backup;
 
+import static io.millrace.tiering.cut.CutOperation.CUT;
+
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.Node;
@@ -11,18 +13,16 @@ import io.millrace.tiering.cut.Cut;
 import io.millrace.tiering.cut.CutCodec;
 import io.millrace.tiering.cut.CutRequest;
 import io.millrace.tiering.cut.CutSample;
-import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/// Takes one [Cut]: has all nodes hold commits back, asks them where their partitions and groups are, and lets commits
-/// go on. In a cluster that has had no transactions it only asks.
+/// Takes one [Cut]: has all nodes hold commits back, asks them where their partitions and groups are, and lets
+/// commits go on. In a cluster that has had no transactions it only asks.
 final class CutCollection {
 
     private final ClusterClient cluster;
@@ -97,8 +97,7 @@ final class CutCollection {
     }
 
     private <T> Promise<List<T>> askAll(CutRequest request, Function<FieldReader, T> reader) {
-        var bytes = CutCodec.encode(request);
-        return Promise.allOf(List.copyOf(nodes), node -> ask(node, bytes))
+        return Promise.allOf(List.copyOf(nodes), node -> ask(node, request))
                 .map(answers -> answers.stream()
                         .flatMap(Optional::stream)
                         .map(FieldReader::new)
@@ -106,10 +105,9 @@ final class CutCollection {
                         .toList());
     }
 
-    private Promise<Optional<ByteBuffer>> ask(int node, byte[] request) {
-        var tagged = PrivateTag.CUT.add(request, new ListTransactionsRequestData());
-        return cluster.ask(node, 0, tagged, ListTransactionsResponseData.class)
-                .map(PrivateTag.CUT::find)
+    private Promise<Optional<ByteBuffer>> ask(int node, CutRequest request) {
+        return cluster.ask(node, 0, CUT.request(request), ListTransactionsResponseData.class)
+                .map(CUT::readResponse)
                 .require(Optional::isPresent, Failure.Kind.UNSUPPORTED, "it takes no cuts")
                 .onFailure(_ -> hasLostNode |= nodes.remove(node))
                 .orElse(_ -> Optional.empty());

@@ -1,7 +1,8 @@
 package io.millrace.sim.client;
 
-import io.millrace.metadata.link.LinkCodec;
-import io.millrace.metadata.storage.StorageCodec;
+import static io.millrace.client.operation.LinkOperation.LINK;
+import static io.millrace.client.operation.StorageOperation.STORAGE;
+
 import io.millrace.model.Promise;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
@@ -9,7 +10,6 @@ import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.client.RequestRouter.AnyNode;
 import io.millrace.sim.client.RequestRouter.Leader;
-import io.millrace.wire.PrivateTag;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +34,6 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -46,7 +45,7 @@ public record SiteAdmin(SiteClient client) {
     public Promise<Outcome<LinkAnswer>> link(LinkRequest request) {
         return client.send(
                 new AnyNode(),
-                PrivateTag.LINK.add(LinkCodec.encode(request), new ListPartitionReassignmentsRequestData()),
+                LINK.request(request),
                 0,
                 SiteAdmin::answerIn,
                 answer -> answer instanceof LinkAnswer.Failed failed
@@ -57,10 +56,10 @@ public record SiteAdmin(SiteClient client) {
     public Promise<Outcome<StorageAnswer>> storage(int node, StorageQuery query) {
         return client.send(
                 new RequestRouter.Broker(node),
-                PrivateTag.STORAGE.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData()),
+                STORAGE.request(query),
                 0,
-                (ListPartitionReassignmentsResponseData response) -> StorageCodec.decodeAnswer(
-                        PrivateTag.STORAGE.find(response).orElseThrow()),
+                (ListPartitionReassignmentsResponseData response) ->
+                        STORAGE.readResponse(response).orElseThrow(),
                 answer -> answer instanceof StorageAnswer.Failed failed
                         ? failed.code().code()
                         : Errors.NONE.code());
@@ -68,10 +67,7 @@ public record SiteAdmin(SiteClient client) {
 
     private static LinkAnswer answerIn(ListPartitionReassignmentsResponseData response) {
         var error = response.errorCode() == 0 ? Errors.UNSUPPORTED_VERSION : Errors.forCode(response.errorCode());
-        return PrivateTag.LINK
-                .find(response)
-                .map(LinkCodec::decodeAnswer)
-                .orElse(new LinkAnswer.Failed(error, "the response has no answer"));
+        return LINK.readResponse(response).orElse(new LinkAnswer.Failed(error, "the response has no answer"));
     }
 
     public Promise<Outcome<CreateTopicsResponseData>> createTopic(

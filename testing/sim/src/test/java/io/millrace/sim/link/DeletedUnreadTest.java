@@ -1,5 +1,6 @@
 package io.millrace.sim.link;
 
+import static io.millrace.wire.operation.DeliveryCountsOperation.DELIVERY_COUNTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -7,7 +8,6 @@ import io.millrace.model.DeletedUnread;
 import io.millrace.sim.cluster.TestSite;
 import io.millrace.sim.cluster.TestSites;
 import io.millrace.wire.DeletedUnreadField;
-import io.millrace.wire.DeliveryCountsField;
 import io.millrace.wire.PrivateTag;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +123,7 @@ class DeletedUnreadTest {
 
     private Optional<DeletedUnread> ofQueue() {
         DescribeShareGroupOffsetsResponseData response =
-                site.send(1, DeliveryCountsField.request("q", "t", List.of(0)), 0);
+                site.send(1, DELIVERY_COUNTS.requestFor("q", "t", List.of(0)), 0);
         return DeletedUnreadField.read(
                 response.groups().getFirst().topics().getFirst().partitions().getFirst());
     }

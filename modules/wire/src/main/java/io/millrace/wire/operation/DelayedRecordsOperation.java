@@ -1,4 +1,4 @@
-package io.millrace.wire;
+package io.millrace.wire.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,7 +7,7 @@ import io.millrace.model.delay.DelayedPosition;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.delay.DelayedRecord;
 import io.millrace.model.record.LogRecord;
-import java.nio.BufferUnderflowException;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +24,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Queries about delayed records and their answers, as tagged fields of ListOffsets, and of DeleteRecords for a
-/// purge. So the rights on the topic and the audit log apply. A request names one topic and the partition -1,
-/// which older nodes refuse.
-public final class DelayedRecordsField {
+/// Counts, lists or purges the delayed records of a topic. A purge travels in DeleteRecords, and the other queries
+/// in ListOffsets, so that the carrier's check demands the matching right on the topic. A request names one topic
+/// and the partition -1, which older nodes refuse.
+public final class DelayedRecordsOperation
+        extends PrivateOperation<DelayedRecordsOperation.Question, DelayedAnswer, ApiMessage, ApiMessage> {
+
+    public static final DelayedRecordsOperation DELAYED_QUERY = new DelayedRecordsOperation(ApiKeys.LIST_OFFSETS);
+    public static final DelayedRecordsOperation DELAYED_PURGE = new DelayedRecordsOperation(ApiKeys.DELETE_RECORDS);
     /// Stands for all partitions of `__delayed_records`, wherever their leaders are.
     public static final int ALL_LOGS = -1;
 
@@ -38,6 +42,9 @@ public final class DelayedRecordsField {
     /// The numbers of a query, of an answer, or of one of its records take less than this.
     private static final int NUMBERS_BYTES = 64;
 
+    private static final String OLDER_RELEASE =
+            "a node runs an older release; when all run the new release: millrace cluster upgrade";
+
     private static final byte COUNTED = 0;
     private static final byte LISTED = 1;
     private static final byte FAILED = 2;
@@ -47,8 +54,8 @@ public final class DelayedRecordsField {
     /// @param topicId the query fails if the topic has another id; the zero id for any
     /// @param log     a partition of `__delayed_records` that the node leads, or [#ALL_LOGS]
     public record Question(String topic, Uuid topicId, int log, DelayedQuery query) {
-        public ApiKeys api() {
-            return query instanceof DelayedQuery.Purge ? ApiKeys.DELETE_RECORDS : ApiKeys.LIST_OFFSETS;
+        public DelayedRecordsOperation operation() {
+            return query instanceof DelayedQuery.Purge ? DELAYED_PURGE : DELAYED_QUERY;
         }
 
         public short version() {
@@ -56,10 +63,12 @@ public final class DelayedRecordsField {
         }
     }
 
-    private DelayedRecordsField() {}
+    private DelayedRecordsOperation(ApiKeys carrier) {
+        super(carrier, PrivateTag.DELAYED_RECORDS);
+    }
 
-    /// The request that asks a question.
-    public static ApiMessage request(Question question) {
+    @Override
+    public ApiMessage request(Question question) {
         var out = ByteBuffer.allocate(NUMBERS_BYTES)
                 .putLong(question.topicId().getMostSignificantBits())
                 .putLong(question.topicId().getLeastSignificantBits())
@@ -69,8 +78,7 @@ public final class DelayedRecordsField {
         var request = question.query() instanceof DelayedQuery.Purge
                 ? deleteRecords(question.topic())
                 : listOffsets(question.topic());
-        add(out, request);
-        return request;
+        return add(out, request);
     }
 
     private static ApiMessage listOffsets(String name) {
@@ -92,27 +100,19 @@ public final class DelayedRecordsField {
         return request;
     }
 
-    /// Empty if the request asks no valid question.
-    public static Optional<Question> question(ApiMessage request) {
-        var field = PrivateTag.DELAYED_RECORDS.find(request);
-        if (field.isEmpty()) return Optional.empty();
-        var topics = switch (request) {
-            case ListOffsetsRequestData list ->
-                list.topics().stream().map(topic -> topic.name()).toList();
-            case DeleteRecordsRequestData delete ->
-                delete.topics().stream().map(topic -> topic.name()).toList();
-            default -> List.<String>of();
-        };
-        if (topics.size() != 1) return Optional.empty();
-        var in = field.get();
-        try {
-            var topicId = new Uuid(in.getLong(), in.getLong());
-            int log = in.getInt();
-            var query = request instanceof DeleteRecordsRequestData ? new DelayedQuery.Purge() : countOrPage(in);
-            return Optional.of(new Question(topics.getFirst(), topicId, log, query));
-        } catch (BufferUnderflowException | IllegalArgumentException _) {
-            return Optional.empty(); // then it is an ordinary request
-        }
+    @Override
+    public Question readRequest(ApiMessage request) {
+        var in = contents(request);
+        var topicId = new Uuid(in.getLong(), in.getLong());
+        int log = in.getInt();
+        return request instanceof DeleteRecordsRequestData delete
+                ? new Question(only(delete.topics(), "topic").name(), topicId, log, new DelayedQuery.Purge())
+                : new Question(
+                        only(((ListOffsetsRequestData) request).topics(), "topic")
+                                .name(),
+                        topicId,
+                        log,
+                        countOrPage(in));
     }
 
     private static DelayedQuery countOrPage(ByteBuffer in) {
@@ -120,8 +120,8 @@ public final class DelayedRecordsField {
         return max == 0 ? new DelayedQuery.Count() : new DelayedQuery.Page(position(in), max);
     }
 
-    /// Adds the answer to an empty response.
-    public static void write(DelayedAnswer answer, ApiMessage response) {
+    @Override
+    public ApiMessage response(ApiMessage request, DelayedAnswer answer) {
         var content = switch (answer) {
             case DelayedAnswer.Counted(long records, long nextDueMs) ->
                 ByteBuffer.allocate(NUMBERS_BYTES).put(COUNTED).putLong(records).putLong(nextDueMs);
@@ -134,7 +134,12 @@ public final class DelayedRecordsField {
                         .put(text);
             }
         };
-        add(content, response);
+        return add(content, carrier().messageType.newResponse());
+    }
+
+    @Override
+    public ApiMessage refusal(ApiMessage request, Errors code, String reason) {
+        return response(request, new DelayedAnswer.Failed(code, reason));
     }
 
     private static ByteBuffer encode(DelayedAnswer.Listed listed) {
@@ -156,25 +161,24 @@ public final class DelayedRecordsField {
         return out;
     }
 
-    /// The answer in a response; a failure if the client lacks the right, or the node does not know the field.
-    public static DelayedAnswer answer(ApiMessage response) {
-        var field = PrivateTag.DELAYED_RECORDS.find(response);
-        if (field.isEmpty()) {
-            var refusal = Errors.TOPIC_AUTHORIZATION_FAILED;
-            return errorCodes(response).anyMatch(code -> code == refusal.code())
-                    ? new DelayedAnswer.Failed(refusal, refusal.message())
-                    : new DelayedAnswer.Failed(
-                            Errors.UNSUPPORTED_VERSION,
-                            "a node runs an older release; when all run the new release: millrace cluster upgrade");
-        }
-        var in = field.get();
-        return switch (in.get()) {
+    @Override
+    public Optional<DelayedAnswer> readResponse(ApiMessage response) {
+        return tag().find(response).map(in -> switch (in.get()) {
             case COUNTED -> new DelayedAnswer.Counted(in.getLong(), in.getLong());
             case LISTED -> listed(in);
             default ->
                 new DelayedAnswer.Failed(
                         Errors.forCode(in.getShort()), UTF_8.decode(in).toString());
-        };
+        });
+    }
+
+    /// The answer in a response; a failure if the client lacks the right, or the node does not know the operation.
+    public DelayedAnswer answerOrFailure(ApiMessage response) {
+        var refusal = Errors.TOPIC_AUTHORIZATION_FAILED;
+        return readResponse(response)
+                .orElseGet(() -> errorCodes(response).anyMatch(code -> code == refusal.code())
+                        ? new DelayedAnswer.Failed(refusal, refusal.message())
+                        : new DelayedAnswer.Failed(Errors.UNSUPPORTED_VERSION, OLDER_RELEASE));
     }
 
     private static Stream<Short> errorCodes(ApiMessage response) {
@@ -233,7 +237,7 @@ public final class DelayedRecordsField {
         return ByteBuffer.wrap(bytes);
     }
 
-    private static void add(ByteBuffer written, ApiMessage message) {
-        PrivateTag.DELAYED_RECORDS.add(Utils.toArray(written.flip()), message);
+    private ApiMessage add(ByteBuffer written, ApiMessage message) {
+        return tag().add(Utils.toArray(written.flip()), message);
     }
 }

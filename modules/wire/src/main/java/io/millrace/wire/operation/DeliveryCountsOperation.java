@@ -1,10 +1,12 @@
-package io.millrace.wire;
+package io.millrace.wire.operation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.DeliveryStall;
 import io.millrace.model.IgnoredHeader;
+import io.millrace.wire.DeletedUnreadField;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -15,33 +17,69 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
-/// The [DeliveryCounts] of share groups, as tagged fields of DescribeShareGroupOffsets. A request with the field
-/// goes to
-/// the leader of its partitions instead of the group coordinator, and names its topics. Each partition of the
-/// response has the counts or an error, and no offsets. Older nodes ignore the field.
-public final class DeliveryCountsField {
+/// Asks for the [DeliveryCounts] of share groups. The request goes to the leader of its partitions instead of the
+/// group coordinator, and names its topics. Each partition of the response has the counts or an error, and no
+/// offsets. The question and the answer are the carrier's own lists of groups.
+public final class DeliveryCountsOperation
+        extends PrivateOperation<
+                List<DescribeShareGroupOffsetsRequestGroup>,
+                List<DescribeShareGroupOffsetsResponseGroup>,
+                DescribeShareGroupOffsetsRequestData,
+                DescribeShareGroupOffsetsResponseData> {
+
+    public static final DeliveryCountsOperation DELIVERY_COUNTS = new DeliveryCountsOperation();
 
     private static final int NUMBERS_BYTES = 5 * Long.BYTES;
 
-    private DeliveryCountsField() {}
+    private DeliveryCountsOperation() {
+        super(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, PrivateTag.DELIVERY_COUNTS);
+    }
+
+    @Override
+    public DescribeShareGroupOffsetsRequestData request(List<DescribeShareGroupOffsetsRequestGroup> groups) {
+        return tag().add(new DescribeShareGroupOffsetsRequestData().setGroups(groups));
+    }
+
+    @Override
+    public List<DescribeShareGroupOffsetsRequestGroup> readRequest(DescribeShareGroupOffsetsRequestData request) {
+        return request.groups();
+    }
+
+    @Override
+    public DescribeShareGroupOffsetsResponseData response(
+            DescribeShareGroupOffsetsRequestData request, List<DescribeShareGroupOffsetsResponseGroup> groups) {
+        return new DescribeShareGroupOffsetsResponseData().setGroups(groups);
+    }
+
+    @Override
+    public Optional<List<DescribeShareGroupOffsetsResponseGroup>> readResponse(
+            DescribeShareGroupOffsetsResponseData response) {
+        return Optional.of(response.groups())
+                .filter(groups -> groups.stream().anyMatch(group -> group.errorCode() == Errors.NONE.code()));
+    }
+
+    @Override
+    public DescribeShareGroupOffsetsResponseData refusal(
+            DescribeShareGroupOffsetsRequestData request, Errors code, String reason) {
+        return ShareGroupResponses.of(request, code, reason);
+    }
 
     /// Asks the leader of these partitions.
-    public static DescribeShareGroupOffsetsRequestData request(String group, String topic, List<Integer> partitions) {
+    public DescribeShareGroupOffsetsRequestData requestFor(String group, String topic, List<Integer> partitions) {
         var wanted =
                 new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic).setPartitions(partitions);
-        var request = new DescribeShareGroupOffsetsRequestData()
-                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
-                        .setGroupId(group)
-                        .setTopics(List.of(wanted))));
-        request(request);
-        return request;
+        return request(List.of(
+                new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of(wanted))));
     }
 
     /// Asks only whether the group has finished all records of a partition. For nodes.
-    public static DescribeShareGroupOffsetsRequestData finishedRequest(String group, String topic, int partition) {
-        var request = request(group, topic, List.of(partition));
+    public DescribeShareGroupOffsetsRequestData finishedRequest(String group, String topic, int partition) {
+        var request = requestFor(group, topic, List.of(partition));
         PrivateTag.FINISHED.add(request.groups().getFirst());
         return request;
     }
@@ -53,15 +91,6 @@ public final class DeliveryCountsField {
                 .filter(topic -> topic.topicId().equals(topicId))
                 .flatMap(topic -> topic.partitions().stream())
                 .anyMatch(PrivateTag.FINISHED::isIn);
-    }
-
-    /// Makes a request ask for the counts.
-    public static void request(DescribeShareGroupOffsetsRequestData request) {
-        PrivateTag.DELIVERY_COUNTS.add(request);
-    }
-
-    public static boolean isRequested(DescribeShareGroupOffsetsRequestData request) {
-        return PrivateTag.DELIVERY_COUNTS.isIn(request);
     }
 
     public static void write(DeliveryCounts counts, DescribeShareGroupOffsetsResponsePartition partition) {

@@ -11,27 +11,35 @@ import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.image.VersionedMessage;
 import io.millrace.model.access.Client;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.operation.PrivateOperation;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
-/// A [LinkQuery] or a [LinkReport] as a tagged field of ListPartitionReassignments, which needs the right to
-/// describe the cluster. Kafka and older releases ignore the field. Decoding throws
-/// [io.millrace.metadata.image.UnreadableRecordException] for invalid bytes.
-public final class LinkQueryField {
+/// A node's [LinkQuery] to another node of its cluster or to the source of a link. A refusal is a
+/// [LinkReport.Failed].
+public final class LinkQueryOperation
+        extends PrivateOperation<
+                LinkQuery, LinkReport, ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
+
+    public static final LinkQueryOperation LINK_QUERY = new LinkQueryOperation();
 
     private static final VersionedMessage QUERY = new VersionedMessage("a query about a link", 1);
     private static final VersionedMessage REPORT = new VersionedMessage("a report about a link", 1);
     private static final List<ReplicaReport.Role> ROLES = List.of(ReplicaReport.Role.values());
     private static final List<ReplicaReport.Truncation> TRUNCATIONS = List.of(ReplicaReport.Truncation.values());
 
-    private LinkQueryField() {}
+    private LinkQueryOperation() {
+        super(ApiKeys.LIST_PARTITION_REASSIGNMENTS, PrivateTag.LINK_QUERY);
+    }
 
-    public static ListPartitionReassignmentsRequestData request(LinkQuery query) {
+    @Override
+    public ListPartitionReassignmentsRequestData request(LinkQuery query) {
         var out = new FieldWriter();
         int type = switch (query) {
             case LinkQuery.OfReplicas(long index, var topics) -> {
@@ -53,23 +61,23 @@ public final class LinkQueryField {
             }
         };
         var request = new ListPartitionReassignmentsRequestData().setTopics(List.of());
-        return PrivateTag.LINK_QUERY.add(QUERY.encode(type, out), request);
+        return tag().add(QUERY.encode(type, out), request);
     }
 
-    /// Empty if the request has no such field.
-    public static Optional<LinkQuery> query(ApiMessage request) {
-        return PrivateTag.LINK_QUERY
-                .find(request)
-                .map(bytes -> QUERY.decode(bytes, (type, in) -> switch (type) {
-                    case 1 -> new LinkQuery.OfReplicas(in.longNumber(), in.list(in::uuid));
-                    case 2 -> new LinkQuery.OfFindings(in.uuid());
-                    case 3 -> new LinkQuery.OfSource(in.uuid());
-                    case 4 -> new LinkQuery.SetExports(exports(in));
-                    default -> throw QUERY.unknownTypeError(type);
-                }));
+    @Override
+    public LinkQuery readRequest(ListPartitionReassignmentsRequestData request) {
+        return QUERY.decode(contents(request), (type, in) -> switch (type) {
+            case 1 -> new LinkQuery.OfReplicas(in.longNumber(), in.list(in::uuid));
+            case 2 -> new LinkQuery.OfFindings(in.uuid());
+            case 3 -> new LinkQuery.OfSource(in.uuid());
+            case 4 -> new LinkQuery.SetExports(exports(in));
+            default -> throw QUERY.unknownTypeError(type);
+        });
     }
 
-    public static ListPartitionReassignmentsResponseData response(LinkReport report) {
+    @Override
+    public ListPartitionReassignmentsResponseData response(
+            ListPartitionReassignmentsRequestData request, LinkReport report) {
         var out = new FieldWriter();
         int type = switch (report) {
             case LinkReport.Failed(var reason) -> {
@@ -91,13 +99,18 @@ public final class LinkQueryField {
                 yield 4;
             }
         };
-        return PrivateTag.LINK_QUERY.add(REPORT.encode(type, out), new ListPartitionReassignmentsResponseData());
+        return tag().add(REPORT.encode(type, out), new ListPartitionReassignmentsResponseData());
     }
 
-    /// Empty if the response has no such field.
-    public static Optional<LinkReport> report(ApiMessage response) {
-        return PrivateTag.LINK_QUERY
-                .find(response)
+    @Override
+    public ListPartitionReassignmentsResponseData refusal(
+            ListPartitionReassignmentsRequestData request, Errors code, String reason) {
+        return response(request, new LinkReport.Failed(reason));
+    }
+
+    @Override
+    public Optional<LinkReport> readResponse(ListPartitionReassignmentsResponseData response) {
+        return tag().find(response)
                 .map(bytes -> REPORT.decode(bytes, (type, in) -> switch (type) {
                     case 1 -> new LinkReport.Failed(in.text());
                     case 2 -> new LinkReport.Replicas(in.list(() -> replica(in)));

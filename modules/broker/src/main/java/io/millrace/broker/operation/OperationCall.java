@@ -1,0 +1,107 @@
+package io.millrace.broker.operation;
+
+import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.wire.operation.Reply;
+import java.nio.BufferUnderflowException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// One request for a private operation: decodes it, checks its permission, runs its handler and encodes the reply.
+///
+/// The request is decoded once, so the audit log, the permission and the handler see the same question. It is
+/// decoded as late as possible, so that a sender without permission causes little work. Only a change is decoded
+/// before any check, because the audit log names refused changes too. The carrier of a change must
+/// therefore name at most one item, since the check of the carrier removes refused items only afterwards.
+final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> implements Dispatch {
+
+    /// The reason why a request is malformed may quote the request. The rest is cut off, so that the reason fits
+    /// into a string of the response.
+    private static final int MAX_REASON_CHARS = 1_000;
+
+    private sealed interface Decoded<Q> {}
+
+    private record WellFormed<Q>(Q question) implements Decoded<Q> {}
+
+    private record Malformed<Q>(String reason) implements Decoded<Q> {}
+
+    private final OperationRow<Q, A, M, R> row;
+    private final M request;
+    private final ApiHandler<ApiMessage, ApiMessage> kafkaHandler;
+
+    /// Null until it is needed.
+    private @Nullable Decoded<Q> decoded;
+
+    private OperationCall(OperationRow<Q, A, M, R> row, M request, ApiHandler<ApiMessage, ApiMessage> kafkaHandler) {
+        this.row = row;
+        this.request = request;
+        this.kafkaHandler = kafkaHandler;
+    }
+
+    /// Null if the request is not the operation of this row.
+    ///
+    /// @param request of the API that carries the operation
+    static <Q, A, M extends ApiMessage, R extends ApiMessage> @Nullable Dispatch of(
+            OperationRow<Q, A, M, R> row, ApiMessage request, ApiHandler<ApiMessage, ApiMessage> kafkaHandler) {
+        @SuppressWarnings("unchecked") // M is the request class of the carrier
+        var carrier = (M) request;
+        return row.operation().isIn(carrier) ? new OperationCall<>(row, carrier, kafkaHandler) : null;
+    }
+
+    @Override
+    public Promise<ApiMessage> handle(RequestContext context, ApiMessage carrier) {
+        return ifAllowed(context, row.permission().checkSender(context), () -> switch (decode()) {
+            case Malformed<Q>(var reason) -> Promise.completed(refuse(context, Errors.INVALID_REQUEST, reason));
+            case WellFormed<Q>(var question) ->
+                ifAllowed(context, row.permission().checkQuestion(context, question), () -> answer(context, question));
+        });
+    }
+
+    @Override
+    public List<String> auditedNames() {
+        return row.audit() instanceof Audit.Changes<Q>(var names) && decode() instanceof WellFormed<Q>(var question)
+                ? names.apply(question)
+                : List.of();
+    }
+
+    private Promise<ApiMessage> ifAllowed(
+            RequestContext context, Decision decision, Supplier<Promise<ApiMessage>> next) {
+        return switch (decision) {
+            case Decision.Allowed() -> next.get();
+            case Decision.Ignored() -> kafkaHandler.handle(context, request);
+            case Decision.Refused(var code, var reason) -> Promise.completed(refuse(context, code, reason));
+        };
+    }
+
+    private Promise<ApiMessage> answer(RequestContext context, Q question) {
+        return row.handler().answer(context, question).map(reply -> switch (reply) {
+            case Reply.Answered<A>(var answer) -> row.operation().response(request, answer);
+            case Reply.Refused<A>(var code, var reason) -> refuse(context, code, reason);
+        });
+    }
+
+    private ApiMessage refuse(RequestContext context, Errors code, String reason) {
+        return row.operation().refusal(request, context.countError(code), reason);
+    }
+
+    private Decoded<Q> decode() {
+        if (decoded != null) return decoded;
+        try {
+            decoded = new WellFormed<>(row.operation().readRequest(request));
+        } catch (UnreadableRecordException | IllegalArgumentException e) {
+            decoded = new Malformed<>(excerpt(String.valueOf(e.getMessage())));
+        } catch (BufferUnderflowException _) {
+            decoded = new Malformed<>("unexpected end of the data");
+        }
+        return decoded;
+    }
+
+    private static String excerpt(String reason) {
+        return reason.length() <= MAX_REASON_CHARS ? reason : reason.substring(0, MAX_REASON_CHARS) + "...";
+    }
+}
