@@ -175,6 +175,21 @@ class RecordValidationTest extends ReplicaTest {
     }
 
     @Test
+    void aCompressedBatchOfUnknownSizeIsNotRecompressedOnTheLoop() throws MalformedRecords {
+        var partition = fixture.orders("record.validation", "header", "compression.type", "lz4");
+        var zeros = new BatchBuilder().add(LogRecord.of(fixture.loop.wallMs(), null, ByteBuffer.allocate(5 << 20)));
+        var packed = new KafkaBatchCompressor(new KafkaRecordReader(Integer.MAX_VALUE))
+                .recompress(new RecordBatch(zeros.build(), 0), GZIP, 6)
+                .orElseThrow();
+        assertTrue(packed.limit() < 16 << 10);
+
+        var _ = append(partition, packed);
+        assertEquals(0, partition.logEndOffset());
+        fixture.runUntilIdle();
+        assertEquals(1, partition.logEndOffset());
+    }
+
+    @Test
     void aBatchWithTooLargeRecordsIsToBeSplit() throws MalformedRecords {
         var partition = fixture.orders("max.decompressed.message.bytes", "1000");
         var zeros = new BatchBuilder().add(LogRecord.of(fixture.loop.wallMs(), null, ByteBuffer.allocate(2_000)));

@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 /// record of 64 MiB, and the decoding of a record can take most of the heap. Two such tasks together would exhaust
 /// the heap.
 ///
-/// A thread that holds the lock must not wait for other threads, because file threads wait for the lock.
+/// File threads wait for the lock, so its holder should not wait for a file thread. Event loops leave large records
+/// to file threads.
 public final class LargeRecordLock {
 
     private static final ReentrantLock LOCK = new ReentrantLock();

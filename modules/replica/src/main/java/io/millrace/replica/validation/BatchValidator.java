@@ -126,7 +126,10 @@ public final class BatchValidator {
 
     /// Whether validating the records may block an event loop for too long.
     private static boolean isLong(RecordBatch batch, TopicConfig config) {
-        if (needsRecompression(batch, config) && batch.sizeBytes() > MAX_RECOMPRESSED_ON_LOOP) return true;
+        // only the validation of records finds out that a small compressed batch has large records
+        boolean mayExpand = batch.isCompressed() && !config.validatesRecords();
+        if (needsRecompression(batch, config) && (mayExpand || batch.sizeBytes() > MAX_RECOMPRESSED_ON_LOOP))
+            return true;
         if (config.allowsDelays() && isLongToRewrite(batch)) return true;
         if (!config.validatesRecords()) return false;
         return batch.recordCount() > MAX_RECORDS_ON_LOOP
