@@ -3,7 +3,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordScanner;
 import io.millrace.model.record.RecordSelector;
 import io.millrace.model.record.Selection;
-import io.millrace.wire.KafkaBatchDecompressor;
+import io.millrace.wire.record.KafkaBatchDecompressor;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

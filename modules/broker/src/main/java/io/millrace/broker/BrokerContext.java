@@ -1,19 +1,19 @@
 package io.millrace.broker;
 
 import io.millrace.broker.fetch.FetchHandler;
-import io.millrace.broker.group.BusyWorkers;
 import io.millrace.broker.group.GroupCoordinator;
+import io.millrace.broker.group.api.BusyWorkers;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.link.LinkRuntime;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.metrics.ClientState;
+import io.millrace.queue.api.ShareRequests;
 import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.queue.delivery.DeliveryContext;
 import io.millrace.queue.delivery.DeliveryMetrics;
 import io.millrace.queue.delivery.LookaheadMemory;
 import io.millrace.queue.delivery.ShareDeliveries;
-import io.millrace.queue.delivery.ShareRequests;
 import io.millrace.queue.sharestate.DeadLetterTopics;
 import io.millrace.queue.sharestate.DeadLetters;
 import io.millrace.queue.sharestate.ShareCoordinator;

@@ -28,7 +28,7 @@ import io.millrace.replica.context.ShardContext;
 import io.millrace.replica.read.ReadResult;
 import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.replica.validation.RecordScannerPool;
-import io.millrace.wire.KafkaBatchDecompressor;
+import io.millrace.wire.record.KafkaBatchDecompressor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -23,7 +23,7 @@ import io.millrace.replica.context.Peers;
 import io.millrace.replica.context.ShardContext;
 import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.replica.validation.RecordScannerPool;
-import io.millrace.wire.KafkaBatchDecompressor;
+import io.millrace.wire.record.KafkaBatchDecompressor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

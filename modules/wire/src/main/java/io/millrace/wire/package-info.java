@@ -5,14 +5,12 @@
 ///
 /// - **Responsible for** Kafka's messages, headers, versions and compression codecs.
 /// - **Not responsible for** sockets, files, or the meaning of requests.
-/// - **Used by** the modules that handle or send Kafka requests. Modules that read or rewrite batches get
-///   [KafkaRecordReader], [KafkaBatchDecompressor], [KafkaBatchCompressor] or [KafkaBatchFilter] as interfaces
-///   of `model.record`.
-/// - **Thread** everything is stateless or immutable, except [KafkaBatchDecompressor], which reuses its memory.
+/// - **Used by** the modules that handle or send Kafka requests.
+/// - **Thread** any thread; everything is stateless or immutable.
 ///
-/// The package `library` lets the codecs load their native libraries. [BuildInfo] has the version and the commit
-/// of this program, for nodes and the command line. [PrivateTag] lists what Millrace adds to Kafka's messages,
-/// and the package `operation` declares the tags that are whole operations.
+/// The package `record` reads and rewrites batches, and `library` lets its codecs load their native libraries.
+/// [BuildInfo] has the version and the commit of this program, for nodes and the command line. [PrivateTag] lists
+/// what Millrace adds to Kafka's messages, and the package `operation` declares the tags that are whole operations.
 ///
 /// Read [Request] first, then [ResponseWriter]. The generated classes are internal to kafka-clients. Its version
 /// is therefore pinned, and `ModuleRules` lists the modules that may use them.

@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// A client without a valid offset goes where its `auto.offset.reset` says, by default to the end. It then commits
 /// that offset, and the records before it would be deleted as consumed. So the client gets the first offset
 /// instead, which is not committed.
-final class FirstOffsets {
+public final class FirstOffsets {
     private final PartitionEnds starts;
 
     /// @param starts finds the first offsets of partitions
-    FirstOffsets(PartitionEnds starts) {
+    public FirstOffsets(PartitionEnds starts) {
         this.starts = starts;
     }
 
     /// Changes the offsets in a response that are missing, or before the start of their log. If a missing offset
     /// cannot be found, the response gets an error after which all clients ask again.
-    Promise<OffsetFetchResponseGroup> fillIn(RequestContext context, OffsetFetchResponseGroup response) {
+    public Promise<OffsetFetchResponseGroup> fillIn(RequestContext context, OffsetFetchResponseGroup response) {
         if (response.errorCode() != Errors.NONE.code()) return Promise.completed(response);
         var image = context.image();
         var kept = keptPartitions(image, context.connectionState().positions(), response);

@@ -13,7 +13,7 @@ import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Routes commands to the coordinator of a group: the shard of the group's partition of `__consumer_offsets`.
-interface GroupCommandRouter {
+public interface GroupCommandRouter {
 
     /// Submits a command to the coordinator of `group`. The promise completes on the loop of `caller`: with the
     /// state machine's response, or with [GroupResponse.Refused] if this node is not the group's coordinator or is

@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.broker.group.codec.GroupRecordCodec;
 import io.millrace.broker.pause.FetchPauses;
 import io.millrace.broker.pause.PausingBrokers;
 import io.millrace.coordinator.group.GroupStateMachine;

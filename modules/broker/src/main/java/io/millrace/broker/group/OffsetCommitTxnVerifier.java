@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// (KIP-890). Translates the result to an error code that the client's version knows.
 ///
 /// @param version the version of the TxnOffsetCommit request
-record OffsetCommitTxnVerifier(
+public record OffsetCommitTxnVerifier(
         TxnCoordinatorClient txnCoordinator, String transactionalId, ProducerIdAndEpoch producer, short version) {
 
     /// From this version on clients send no AddOffsetsToTxn: the check adds the partition to the transaction.

@@ -3,6 +3,8 @@ package io.millrace.broker.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.broker.group.api.OffsetCommitHandler;
+import io.millrace.broker.group.api.OffsetFetchHandler;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.model.Promise;
@@ -16,9 +18,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /// OffsetFetch for topics with `retention.consumers`.
-class FirstOffsetsTest {
+public class FirstOffsetsTest {
     /// For tests whose topics do not have the setting.
-    static final PartitionEnds NO_LOOKUPS = (_, partitions) -> fail("the start of " + partitions + " is looked up");
+    public static final PartitionEnds NO_LOOKUPS = (_, partitions) -> fail("the start of " + partitions + " is looked up");
 
     private final InMemoryGroupCoordinator groups = new InMemoryGroupCoordinator();
     private PartitionEnds.End start = new PartitionEnds.End(Errors.NONE, 40);

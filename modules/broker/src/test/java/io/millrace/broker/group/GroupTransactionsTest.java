@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
+import io.millrace.broker.group.api.OffsetCommitHandler;
+import io.millrace.broker.group.api.OffsetFetchHandler;
+import io.millrace.broker.group.api.TxnOffsetCommitHandler;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.metadata.image.TopicNameRules;

@@ -21,10 +21,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A group coordinator in memory. Records are committed at once; timers without delay fire at once, others never.
-final class InMemoryGroupCoordinator implements GroupCommandRouter {
+public final class InMemoryGroupCoordinator implements GroupCommandRouter {
 
     /// The error for every command; `NONE` to handle them.
-    Errors refusal = Errors.NONE;
+    public Errors refusal = Errors.NONE;
 
     private final GroupStateMachine machine = new GroupStateMachine(GroupCoordinatorConfig.defaults());
     private final Map<Long, Promise<GroupResponse>> open = new HashMap<>();
@@ -32,12 +32,12 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
     private long nextToken;
 
     /// Loads the coordinator with this cluster metadata.
-    void load(ClusterImage image) {
+    public void load(ClusterImage image) {
         run(new GroupCommand.Loaded(new ImageClusterView(image, true)));
     }
 
     /// The cluster metadata has changed.
-    void onMetadataUpdate(ClusterImage before, ClusterImage image) {
+    public void onMetadataUpdate(ClusterImage before, ClusterImage image) {
         new ImageClusterView(image, true)
                 .metadataChanged(image.deltaSince(before))
                 .ifPresent(this::runAll);
@@ -63,7 +63,7 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
     }
 
     /// A producer's transaction ends.
-    void end(long producerId, boolean isCommit) {
+    public void end(long producerId, boolean isCommit) {
         machine.apply(new GroupRecord.TransactionEnded(producerId, isCommit));
     }
 

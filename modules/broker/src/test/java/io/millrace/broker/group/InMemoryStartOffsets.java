@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.broker.group.api.BusyWorkers;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.RecordLock;
@@ -14,15 +15,15 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The start offsets of share groups in memory, for administrators.
-final class InMemoryStartOffsets implements ShareStateStore {
+public final class InMemoryStartOffsets implements ShareStateStore {
 
-    final Map<SharePartition, Long> starts = new HashMap<>();
+    public final Map<SharePartition, Long> starts = new HashMap<>();
     private final Map<SharePartition, Long> skippedEnds = new HashMap<>();
     /// The error for every request; `NONE` to handle them.
-    Errors refusal = Errors.NONE;
+    public Errors refusal = Errors.NONE;
 
     /// These states have no locks.
-    BusyWorkers workers(GroupCommandRouter groups) {
+    public BusyWorkers workers(GroupCommandRouter groups) {
         return new BusyWorkers(groups, this, new ManualClock());
     }
 

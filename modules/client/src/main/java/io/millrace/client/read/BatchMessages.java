@@ -1,7 +1,7 @@
 package io.millrace.client.read;
 
 import io.millrace.client.Failure.MessageTooLarge;
-import io.millrace.wire.RecordCursor;
+import io.millrace.wire.record.RecordCursor;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 

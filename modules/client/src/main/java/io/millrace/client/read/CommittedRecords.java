@@ -2,7 +2,7 @@ package io.millrace.client.read;
 
 import io.millrace.client.Failure.MessageTooLarge;
 import io.millrace.client.read.BatchMessages.Next;
-import io.millrace.wire.CommittedBatches;
+import io.millrace.wire.record.CommittedBatches;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;

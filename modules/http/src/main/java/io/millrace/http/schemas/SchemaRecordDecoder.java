@@ -15,7 +15,7 @@ import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.schema.FramedPayload;
 import io.millrace.registry.schema.RecordPart;
 import io.millrace.registry.schema.SchemaId;
-import io.millrace.wire.LargeRecordLock;
+import io.millrace.wire.record.LargeRecordLock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

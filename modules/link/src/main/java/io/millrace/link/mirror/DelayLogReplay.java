@@ -15,7 +15,7 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.queue.delay.DelayedAppends;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -13,7 +13,7 @@ import io.millrace.request.EffectiveConfig;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.coordinator.BrokerClients;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;

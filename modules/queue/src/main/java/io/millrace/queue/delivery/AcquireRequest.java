@@ -8,14 +8,14 @@ import io.millrace.coordinator.delivery.AcquireOptions;
 /// @param maxBytes   maximum bytes of records; the first batch may exceed it
 /// @param partitions of how many the member wants records
 /// @param taken      how many records it has got of other partitions
-record AcquireRequest(ShareSession session, AcquireOptions options, int maxBytes, int partitions, int taken) {
+public record AcquireRequest(ShareSession session, AcquireOptions options, int maxBytes, int partitions, int taken) {
 
     String member() {
         return session.member();
     }
 
     /// What the member still wants after it got so many records and bytes.
-    AcquireRequest after(int records, long bytes) {
+    public AcquireRequest after(int records, long bytes) {
         return withRecords(options.maxRecords() - records, (int) (maxBytes - bytes), taken + records);
     }
 
@@ -25,7 +25,7 @@ record AcquireRequest(ShareSession session, AcquireOptions options, int maxBytes
     }
 
     /// The same, but at most so many bytes.
-    AcquireRequest limitedToBytes(int bytes) {
+    public AcquireRequest limitedToBytes(int bytes) {
         return new AcquireRequest(session, options, Math.min(maxBytes, bytes), partitions, taken);
     }
 

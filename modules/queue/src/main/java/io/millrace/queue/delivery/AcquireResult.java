@@ -9,7 +9,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// What a member gets from a partition.
-sealed interface AcquireResult {
+public sealed interface AcquireResult {
 
     /// There is nothing to deliver, until something changes.
     AcquireResult NOTHING = new Nothing(-1);
@@ -19,16 +19,16 @@ sealed interface AcquireResult {
     /// @param count   their number
     record Acquired(BaseRecords batches, List<AcquiredRecords> records, int count) implements AcquireResult {
 
-        int sizeBytes() {
+        public int sizeBytes() {
             return batches.sizeInBytes();
         }
 
         /// The part of the batches that is in memory and not in a file.
-        int memoryBytes() {
+        public int memoryBytes() {
             return batches instanceof MemoryRecords ? sizeBytes() : 0;
         }
 
-        void release() {
+        public void release() {
             if (batches instanceof ZeroCopyRecords(int _, FileSlice slice)) slice.release();
         }
     }

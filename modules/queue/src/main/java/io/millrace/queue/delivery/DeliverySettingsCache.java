@@ -9,7 +9,7 @@ import java.util.Map;
 
 /// The settings of the share groups and topics that one event loop deals with. They are read once for each image
 /// of the metadata.
-final class DeliverySettingsCache {
+public final class DeliverySettingsCache {
 
     /// If there are more, the settings are read again.
     private static final int MAX_ENTRIES = 1_000;
@@ -35,7 +35,7 @@ final class DeliverySettingsCache {
     }
 
     /// They do not depend on the topic.
-    DeliveryLimits limitsOf(String group) {
+    public DeliveryLimits limitsOf(String group) {
         return of(group, "").limits();
     }
 }

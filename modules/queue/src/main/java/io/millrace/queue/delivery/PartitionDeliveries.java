@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A delivery exists while share sessions or leases use it, and for a minute longer after a count, within the
 /// [DeliveryBudget]. Then the state is forgotten, and the next session reads it again.
-final class PartitionDeliveries {
+public final class PartitionDeliveries {
 
     /// How long a fetch waits for a partition that is being opened.
     private static final long OPENING_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -62,7 +62,7 @@ final class PartitionDeliveries {
                 new DeliveryLoop(shard, context, new DeliverySettingsCache(shard, context.configs()), metrics, memory);
     }
 
-    DeliverySettingsCache settings() {
+    public DeliverySettingsCache settings() {
         return loop.settings();
     }
 
@@ -70,7 +70,7 @@ final class PartitionDeliveries {
     ///
     /// @param listener runs once, on this loop, when there may be something after the result was `Nothing`;
     ///                 null if nobody waits for that
-    Promise<AcquireResult> acquire(SharePartition key, AcquireRequest request, @Nullable Runnable listener) {
+    public Promise<AcquireResult> acquire(SharePartition key, AcquireRequest request, @Nullable Runnable listener) {
         var partition = partitionIfOpen(key);
         if (partition != null) return acquire(partition, key, request, listener);
         return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS).flatMap(found -> switch (found) {
@@ -137,13 +137,13 @@ final class PartitionDeliveries {
     }
 
     /// A fetch does not wait for a partition any more.
-    void stopWaiting(SharePartition key, Runnable listener) {
+    public void stopWaiting(SharePartition key, Runnable listener) {
         var delivery = deliveries.get(key);
         if (delivery != null) delivery.stopWaiting(listener);
     }
 
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
-    Promise<Errors> acknowledge(SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
+    public Promise<Errors> acknowledge(SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
         var delivery = deliveries.get(key);
         if (delivery != null && delivery.isCurrent()) return delivery.acknowledge(session, acknowledgements);
         if (shard.replica(sourceId(key), key.partition()) instanceof DormantReplica dormant && dormant.isLeader())
@@ -177,7 +177,7 @@ final class PartitionDeliveries {
     /// the state.
     ///
     /// @param stored what the share coordinator knows
-    Promise<Optional<DeliveryCounts>> count(SharePartition key, SummaryResult.Found stored) {
+    public Promise<Optional<DeliveryCounts>> count(SharePartition key, SummaryResult.Found stored) {
         var replica = shard.replica(sourceId(key), key.partition());
         boolean isNew = stored.startOffset() == ShareState.UNKNOWN_OFFSET;
         // monitoring must not keep an empty queue awake
@@ -199,7 +199,7 @@ final class PartitionDeliveries {
     }
 
     /// See [PartitionDelivery#hasFinished]; false if this node does not lead the partition.
-    Promise<Boolean> hasFinished(SharePartition key, SummaryResult.Found stored) {
+    public Promise<Boolean> hasFinished(SharePartition key, SummaryResult.Found stored) {
         return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS)
                 .map(found -> found instanceof Shard.LookupResult.Local(var partition)
                         && partition.isLeader()

@@ -47,21 +47,21 @@ public final class ShareDeliveries {
     }
 
     /// Those of the partitions of `shard`; on its loop only.
-    PartitionDeliveries of(Shard shard) {
+    public PartitionDeliveries of(Shard shard) {
         return byLoop.get(shard.loop().index());
     }
 
-    Shards shards() {
+    public Shards shards() {
         return shards;
     }
 
     /// Nanoseconds on a clock that does not go back.
-    long nowNs() {
+    public long nowNs() {
         return context.clock().monotonicNs();
     }
 
     /// The member of a share session does not fetch from a partition any more. Any thread.
-    void leave(ShareSession session, Uuid topic, int partition) {
+    public void leave(ShareSession session, Uuid topic, int partition) {
         var key = new SharePartition(session.group(), topic, partition);
         var member = session.member();
         // a view may be deleted, and then nothing says which loop had its partitions
@@ -71,7 +71,7 @@ public final class ShareDeliveries {
     /// Releases what the member of a share session has. Any thread.
     ///
     /// @param hasClosed whether the member has ended it, and not failed
-    void endSession(long session, boolean hasClosed) {
+    public void endSession(long session, boolean hasClosed) {
         // the member may be at work, so its locks stay for the next leader
         if (!hasClosed && shards.isStopping()) return;
         for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).endSession(session, hasClosed));

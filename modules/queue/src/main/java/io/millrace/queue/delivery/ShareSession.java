@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The partitions from which a member of a share group fetches, kept between its requests to this node. Belongs
 /// to the loop of the member's connection, and ends with that. The loops of the partitions see who it is, and whether
 /// it has ended.
-final class ShareSession {
+public final class ShareSession {
 
     /// The id of all leases.
     static final long LEASE_ID = -1;
@@ -31,7 +31,7 @@ final class ShareSession {
     private volatile boolean hasEnded;
 
     /// @param id larger than that of every earlier session on this node
-    ShareSession(long id, String group, String member) {
+    public ShareSession(long id, String group, String member) {
         this(id, group, member, null);
     }
 
@@ -44,25 +44,24 @@ final class ShareSession {
 
     /// Stands in for the session of one request with a [LeaseField]. It never ends, so nothing releases its
     /// records.
-    static ShareSession ofLease(String group, String member, Lease lease) {
+    public static ShareSession ofLease(String group, String member, Lease lease) {
         return new ShareSession(LEASE_ID, group, member, lease);
     }
 
     /// Null for a real session.
-    @Nullable
-    Lease lease() {
+    public @Nullable Lease lease() {
         return lease;
     }
 
     /// The limits of the group, with the times that a lease asks for.
-    DeliveryLimits adjust(DeliveryLimits limits) {
+    public DeliveryLimits adjust(DeliveryLimits limits) {
         if (lease == null) return limits;
         var locked = lease.lockMs() == LeaseField.OF_GROUP ? limits : limits.withLockDuration(lease.lockMs());
         return lease.delayMs() == LeaseField.OF_GROUP ? locked : locked.withPause(lease.delayMs());
     }
 
     /// The acknowledgements with what a lease says about them.
-    List<Acknowledgement> adjust(List<Acknowledgement> acknowledgements) {
+    public List<Acknowledgement> adjust(List<Acknowledgement> acknowledgements) {
         if (lease == null) return acknowledgements;
         var error = lease.error();
         boolean keepsLockLength = lease.lockMs() == LeaseField.OF_GROUP;
@@ -71,15 +70,15 @@ final class ShareSession {
                 .toList();
     }
 
-    long id() {
+    public long id() {
         return id;
     }
 
-    String group() {
+    public String group() {
         return group;
     }
 
-    String member() {
+    public String member() {
         return member;
     }
 
@@ -90,49 +89,49 @@ final class ShareSession {
 
     /// Must be called before the partitions release what the member has. Otherwise a request in progress could acquire
     /// further records, which nothing would release.
-    void end() {
+    public void end() {
         hasEnded = true;
     }
 
-    ProcessingPace pace() {
+    public ProcessingPace pace() {
         return pace;
     }
 
-    int nextEpoch() {
+    public int nextEpoch() {
         return nextEpoch;
     }
 
     /// The largest epoch is followed by 1, because 0 means "new session".
-    void startRequest() {
+    public void startRequest() {
         nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
     }
 
     /// The client has started the session anew. What it has got remains its own.
-    void restart() {
+    public void restart() {
         nextEpoch = 1;
         partitions.clear();
     }
 
-    int size() {
+    public int size() {
         return partitions.size();
     }
 
-    void add(PartitionId partition) {
+    public void add(PartitionId partition) {
         partitions.add(partition);
     }
 
     /// Returns whether the partition was in the session.
-    boolean remove(PartitionId partition) {
+    public boolean remove(PartitionId partition) {
         return partitions.remove(partition);
     }
 
     /// In the order in which to fetch from them.
-    List<PartitionId> partitions() {
+    public List<PartitionId> partitions() {
         return new ArrayList<>(partitions);
     }
 
     /// The next fetch begins with other partitions, so that all get their turn.
-    void moveToBack(PartitionId partition) {
+    public void moveToBack(PartitionId partition) {
         if (partitions.remove(partition)) partitions.add(partition);
     }
 }

@@ -25,7 +25,7 @@ import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.LeaderAppends;
-import io.millrace.wire.LargeBatchCodec;
+import io.millrace.wire.record.LargeBatchCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

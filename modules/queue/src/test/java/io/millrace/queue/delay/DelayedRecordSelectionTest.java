@@ -10,10 +10,10 @@ import io.millrace.replica.append.WithheldRecords;
 import io.millrace.replica.validation.BatchCodecs;
 import io.millrace.replica.validation.BatchValidator;
 import io.millrace.replica.validation.RecordScannerPool;
-import io.millrace.wire.KafkaBatchCompressor;
-import io.millrace.wire.KafkaBatchDecompressor;
-import io.millrace.wire.KafkaBatchFilter;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaBatchCompressor;
+import io.millrace.wire.record.KafkaBatchDecompressor;
+import io.millrace.wire.record.KafkaBatchFilter;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 

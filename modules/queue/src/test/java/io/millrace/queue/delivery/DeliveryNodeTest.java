@@ -14,6 +14,8 @@ import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.api.DeliveryCountsHandler;
+import io.millrace.queue.api.ShareRequests;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ColdReads;

@@ -14,6 +14,7 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.api.DeliveryCountsHandler;
 import io.millrace.request.ShardFixture;
 import io.millrace.request.TestOperations;
 import io.millrace.request.TestRequests;

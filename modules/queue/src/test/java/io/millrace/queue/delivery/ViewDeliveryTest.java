@@ -20,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.queue.api.ShareRequests;
 import io.millrace.replica.append.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.tiering.access.ConfirmedRead;
 import io.millrace.tiering.format.ChunkContent;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;

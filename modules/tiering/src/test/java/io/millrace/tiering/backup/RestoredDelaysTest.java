@@ -10,7 +10,7 @@ import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.LogRecord;
 import io.millrace.tiering.delay.DelayLogStore;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

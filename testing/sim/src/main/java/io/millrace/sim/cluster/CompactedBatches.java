@@ -5,7 +5,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.sim.InvariantViolation;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.util.HashMap;
 import java.util.Map;
 

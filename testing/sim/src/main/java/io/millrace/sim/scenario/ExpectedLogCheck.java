@@ -8,7 +8,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.sim.InvariantViolation;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -193,7 +193,7 @@ class ClusterMutationTest {
                 new Mutation(
                         "lose the last offset of a compacted batch",
                         "R4",
-                        "wire.BatchWriter",
+                        "wire.record.BatchWriter",
                         "buildReplacement",
                         new ReplaceCall("lastOffset", "baseOffset")));
     }

@@ -26,7 +26,7 @@ import io.millrace.sim.SimClock;
 import io.millrace.sim.SimCrash;
 import io.millrace.sim.SimDisk;
 import io.millrace.sim.SimFileIoExecutor;
-import io.millrace.wire.KafkaRecordReader;
+import io.millrace.wire.record.KafkaRecordReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

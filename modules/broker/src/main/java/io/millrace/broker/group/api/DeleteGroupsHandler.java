@@ -1,0 +1,46 @@
+package io.millrace.broker.group.api;
+
+import io.millrace.coordinator.group.state.GroupCommand.Delete;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Done;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+
+/// DeleteGroups, versions 0 to 3. A group that the request lists twice is deleted once.
+public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
+
+    private final BusyWorkers workers;
+
+    public DeleteGroupsHandler(BusyWorkers workers) {
+        this.workers = workers;
+    }
+
+    @Override
+    public Promise<DeleteGroupsResponseData> handle(RequestContext context, DeleteGroupsRequestData request) {
+        var deleted = request.groupsNames().stream()
+                .distinct()
+                .map(group -> workers.submitIfNone(context.shard(), group, token -> new Delete(token, group))
+                        .map(result -> result(context, group, result)))
+                .toList();
+        return Promise.allOf(deleted).map(results -> {
+            var response = new DeleteGroupsResponseData();
+            response.results().addAll(results);
+            return response;
+        });
+    }
+
+    private static DeletableGroupResult result(RequestContext context, String group, GroupResponse result) {
+        var groupResult = new DeletableGroupResult().setGroupId(group);
+        return switch (result) {
+            case Done _ -> groupResult;
+            case Refused refused -> groupResult.setErrorCode(GroupErrorMapping.toClientCode(context, refused.code()));
+            default -> throw GroupErrorMapping.unexpectedResponse(result);
+        };
+    }
+}

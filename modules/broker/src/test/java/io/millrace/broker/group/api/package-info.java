@@ -1,0 +1,5 @@
+/// # broker.group.api: tests
+@NullMarked
+package io.millrace.broker.group.api;
+
+import org.jspecify.annotations.NullMarked;
