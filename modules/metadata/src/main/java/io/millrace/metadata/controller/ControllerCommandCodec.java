@@ -87,8 +87,20 @@ public final class ControllerCommandCodec {
 
     /// The feature level of a cluster that a controller has to support in order to read the command. Controllers
     /// of older releases close the connection over which it comes.
+    ///
+    /// The switch names every command, and has no default and no case for a whole group such as [LinkCommand].
+    /// So a new command does not compile until it has a level.
     public static ClusterLevel requiredLevel(ControllerCommand command) {
         return switch (command) {
+            case ElectLeaders elect when elect.kind() == ReplicaCommand.Election.RECOVERY -> ClusterLevel.RECOVERY;
+            case CreatePartitions create when GrowthCommandCodec.asksForOrder(create) -> ClusterLevel.SPLITS;
+            case LinkCommand.FollowSource follow when follow.hasSplits() -> ClusterLevel.SPLITS;
+            case CreateCluster _, SetVoters _, HashImage _, AllocateProducerIds _ -> ClusterLevel.INITIAL;
+            case AllocateNodeId _, RegisterNode _, ActivateNode _, FenceNode _, ResignNode _, UnregisterNode _ ->
+                ClusterLevel.INITIAL;
+            case AlterIsr _, ElectLeaders _, ResetCorruptReplicas _ -> ClusterLevel.INITIAL;
+            case CreateTopics _, DeleteTopics _, CreatePartitions _, AlterConfigs _, ReplaceConfigs _ ->
+                ClusterLevel.INITIAL;
             case ReassignPartitions _, MoveReplicas _, UpdateFeatures _ -> ClusterLevel.REASSIGNMENT;
             case AlterScramCredentials _, AlterQuotas _, CreateAcls _, DeleteAcls _ -> ClusterLevel.USERS;
             case SetExceededDiskQuotas _,
@@ -98,21 +110,43 @@ public final class ControllerCommandCodec {
                     DeleteExpiredTokens _ -> ClusterLevel.MULTI_TENANCY;
             case ReportLostReplicas _, ReportReturnedReplicas _ -> ClusterLevel.LOG_DIRECTORIES;
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
+            case UpdateRemoteLogs _,
+                    AdvanceStoreClock _,
+                    StoreCommand.CompleteRestore _,
+                    StoreCommand.FollowTopics _,
+                    StoreCommand.AdoptTopics _,
+                    StoreCommand.CompleteRecovery _,
+                    StoreCommand.SkipIds _ -> ClusterLevel.OBJECT_STORAGE;
+            case LinkCommand.CreateLink _,
+                    LinkCommand.AlterLink _,
+                    LinkCommand.ReplaceSource _,
+                    LinkCommand.PauseLink _,
+                    LinkCommand.ResumeLink _,
+                    LinkCommand.SetForwarding _,
+                    LinkCommand.DeleteLink _,
+                    LinkCommand.FollowSource _,
+                    LinkCommand.FollowDeadLetters _,
+                    LinkCommand.CopyAcls _,
+                    LinkCommand.BeginPromotion _,
+                    LinkCommand.AdvancePromotion _,
+                    LinkCommand.RollBackPromotion _,
+                    LinkCommand.FailOver _,
+                    LinkCommand.Reverse _,
+                    LinkCommand.AdvanceRewind _,
+                    LinkCommand.UpdateMirrorPartitions _,
+                    LinkCommand.SetExports _,
+                    LinkCommand.Unfence _ -> ClusterLevel.LINKS;
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
-            case UndoCommand _ -> ClusterLevel.UNDO;
-            case LoginCommand _ -> ClusterLevel.STORED_LOGINS;
-            case TopicCommand.ChangeSplit _ -> ClusterLevel.SPLITS;
-            case CreatePartitions create when GrowthCommandCodec.asksForOrder(create) -> ClusterLevel.SPLITS;
             case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
             case NodeCommand.DemoteNode _, NodeCommand.ReinstateNode _ -> ClusterLevel.DEMOTION;
-            case ConfigCommand.SetOwners _ -> ClusterLevel.UNDO;
-            case LinkCommand.FollowSource follow when follow.hasSplits() -> ClusterLevel.SPLITS;
-            case LinkCommand _ -> ClusterLevel.LINKS;
-            case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
-            case ElectLeaders election
-            when election.kind() == ReplicaCommand.Election.RECOVERY -> ClusterLevel.RECOVERY;
-            default -> ClusterLevel.INITIAL;
+            case UndoCommand.SetLocks _,
+                    UndoCommand.RecordDeletions _,
+                    UndoCommand.ReplaceTopic _,
+                    ConfigCommand.SetOwners _ -> ClusterLevel.UNDO;
+            case TopicCommand.ChangeSplit _ -> ClusterLevel.SPLITS;
+            case LoginCommand.CreateTokenWithGroups _, LoginCommand.AddOwnerGroups _, LoginCommand.RevokeSession _ ->
+                ClusterLevel.STORED_LOGINS;
         };
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.metadata.controller;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.millrace.config.ConfigValues;
 import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
@@ -25,6 +27,7 @@ import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.RecordLevels;
 import io.millrace.model.PartitionId;
 import java.util.Arrays;
 import java.util.List;
@@ -73,9 +76,14 @@ final class TestController {
     }
 
     /// Decides the command and applies the records. Registrations replace the current incarnation.
+    /// Fails if the cluster's feature level does not allow a record.
     ControllerResponse execute(ControllerCommand command) {
         var decided = decide(command instanceof RegisterNode register ? register.replacingNodeIn(image) : command);
         apply(decided.records());
+        for (var record : decided.records())
+            assertTrue(
+                    image.level().includes(RecordLevels.of(record)),
+                    () -> "a cluster at level %s must not write %s".formatted(image.level(), record));
         return decided.response();
     }
 

@@ -9,6 +9,7 @@ import io.millrace.metadata.controller.ControllerResponseCodec;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.OwnerCodec;
+import io.millrace.metadata.image.RecordLevels;
 import io.millrace.metadata.link.LinkCodec;
 import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.metadata.tolerance.ToleranceCodec;
@@ -56,7 +57,7 @@ record Format<T>(
                     1,
                     record -> MetadataRecordCodec.encode(List.of(record)),
                     bytes -> MetadataRecordCodec.decode(bytes).getFirst(),
-                    _ -> "-"),
+                    record -> RecordLevels.of(record).name()),
             new Format<>(
                     "controller-commands",
                     ControllerCommand.class,

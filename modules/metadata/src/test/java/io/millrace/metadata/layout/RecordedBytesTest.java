@@ -77,11 +77,13 @@ class RecordedBytesTest {
     void unknownTypesAndVersionsAreRejected() throws IOException {
         for (var format : Format.ALL) {
             if (!format.hasEnvelope()) continue;
-            for (int position : new int[] {format.envelopeOffset(), format.envelopeOffset() + 1}) {
-                for (byte unknown : new byte[] {0, -1}) {
-                    var bytes = bytesOf(lines(format).getFirst());
-                    bytes[position] = unknown;
-                    assertRejected(format, bytes);
+            for (var line : lines(format)) {
+                for (int position : new int[] {format.envelopeOffset(), format.envelopeOffset() + 1}) {
+                    for (byte unknown : new byte[] {0, -1}) {
+                        var bytes = bytesOf(line);
+                        bytes[position] = unknown;
+                        assertRejected(format, bytes);
+                    }
                 }
             }
         }
