@@ -1,10 +1,10 @@
 package io.millrace.quorum;
 
 import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerCommandCodec;
 import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponseCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.controller.codec.ControllerCommandCodec;
+import io.millrace.metadata.controller.codec.ControllerResponseCodec;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.quorum.image.MetadataCache;

@@ -2,7 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,8 +11,8 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
-/// Compresses an encoded [LogEntry] or [ImageSnapshot]. Only nodes that support [ClusterLevel#LARGE_CLUSTERS] read the
-/// result: a byte in the place of the version, then the original in the zlib format.
+/// Compresses an encoded [LogEntry] or [ImageSnapshot]. Only nodes that support [ClusterLevel#LARGE_CLUSTERS] read
+/// the result: a byte in the place of the version, then the original in the zlib format.
 final class Deflated {
 
     private static final byte MARKER = (byte) 0x80;

@@ -2,7 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecordCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import java.nio.ByteBuffer;
 
 /// A snapshot of the metadata: the encoded image, and the last entry that is included.

@@ -2,7 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import java.nio.ByteBuffer;
 import java.util.List;
 

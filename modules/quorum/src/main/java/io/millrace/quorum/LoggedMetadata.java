@@ -13,7 +13,7 @@ public record LoggedMetadata(long term, ClusterImage image) {
         return new ImageSnapshot(new EntryId(term, 0), image).encode();
     }
 
-    /// @throws io.millrace.metadata.image.UnreadableRecordException when `bytes` are not from [#encode]
+    /// @throws io.millrace.metadata.layout.UnreadableRecordException when `bytes` are not from [#encode]
     public static LoggedMetadata decode(byte[] bytes) {
         var snapshot = ImageSnapshot.decode(bytes);
         return new LoggedMetadata(snapshot.lastEntry().term(), snapshot.image());

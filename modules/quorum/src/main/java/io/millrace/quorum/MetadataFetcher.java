@@ -4,7 +4,7 @@ import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecordCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.net.Loop;
 import io.millrace.quorum.image.ImageWorker;
 import io.millrace.quorum.peer.PeerChannels;

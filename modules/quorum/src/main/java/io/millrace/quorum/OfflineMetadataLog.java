@@ -3,7 +3,7 @@ package io.millrace.quorum;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ImageMismatchException;
 import io.millrace.metadata.image.MetadataRecord;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.quorum.log.MetadataLog;
 import java.io.IOException;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.metadata.tolerance.ToleranceCodec;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;

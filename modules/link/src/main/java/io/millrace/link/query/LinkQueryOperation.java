@@ -2,13 +2,13 @@ package io.millrace.link.query;
 
 import io.millrace.metadata.image.AclCodec;
 import io.millrace.metadata.image.Export;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.LinkRecordCodec;
 import io.millrace.metadata.image.LinkValueCodecs;
 import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.ValueCodecs;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.access.Client;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;

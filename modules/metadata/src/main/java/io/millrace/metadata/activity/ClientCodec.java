@@ -1,8 +1,8 @@
 package io.millrace.metadata.activity;
 
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;

@@ -1,8 +1,8 @@
 package io.millrace.metadata.activity;
 
-import io.millrace.metadata.image.FieldWriter;
-import io.millrace.metadata.image.UnreadableRecordException;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.UnreadableRecordException;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.activity.Conditions;
 import io.millrace.model.activity.GroupEvent;
 import io.millrace.model.activity.WriteObstacle;

@@ -50,7 +50,8 @@ public sealed interface LinkCommand extends ControllerCommand {
     /// [ControllerResponse.TopicsCreated], which has the topics for which that fails.
     record FollowSource(Uuid link, List<SourceTopic> topics, CreationDefaults defaults) implements OfLink {
 
-        boolean hasSplits() {
+        /// Whether any topic has a split that is new or has changed.
+        public boolean hasSplits() {
             return topics.stream().anyMatch(topic -> !topic.splits().isEmpty());
         }
     }

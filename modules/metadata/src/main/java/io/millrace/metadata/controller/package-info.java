@@ -14,7 +14,7 @@
 /// - Access control: `ScramCredentialRules`, `DelegationTokenRules`, `AclRules`, `QuotaRules`
 /// - Configs: `ConfigChanges`, `ConfigChangeEffects`, [ConfigSchema], [KafkaConfigSchema]
 /// - Commands: [ClusterCommand], [NodeCommand], [ReplicaCommand], [TopicCommand], [ConfigCommand], [AccessCommand]
-/// - Messages between nodes: [ControllerCommandCodec], `CommandValueCodecs`, [ControllerResponseCodec]
+/// - Messages between nodes: the package `codec`
 @NullMarked
 package io.millrace.metadata.controller;
 

@@ -1,8 +1,8 @@
 package io.millrace.metadata.health;
 
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.metadata.layout.UnreadableRecordException;
 import java.util.List;
 
 /// The feature level of the cluster: which metadata records the controller may write. Nodes of an older release
@@ -71,20 +72,20 @@ public enum ClusterLevel {
     /// `unclean.leader.election.enable` takes effect. Older releases cannot read such partition states.
     VERIFIED_REPLICAS(17),
 
-    /// Backups restore transactions whole and have delayed records, and single topics can be restored. Older releases
-    /// cannot read such backups.
+    /// Backups restore transactions whole and have delayed records, and single topics can be restored. Older
+    /// releases cannot read such backups.
     CONSISTENT_BACKUPS(18),
 
-    /// Links store the offsets at which their mirrors begin, and move the whole state of share groups. Older releases
-    /// cannot read such links.
+    /// Links store the offsets at which their mirrors begin, and move the whole state of share groups. Older
+    /// releases cannot read such links.
     COMPLETE_CUTOVERS(19),
 
     /// Idle partitions go dormant, and nodes may be only controllers or only brokers. Older releases would take a
     /// dormant follower for lagging, and an empty replica without files for lost.
     LARGE_CLUSTERS(20),
 
-    /// Nodes probe each other, and the controller demotes a sick node. Older releases know neither the probes nor a
-    /// [Demotion].
+    /// Nodes probe each other, and the controller demotes a sick node. Older releases know neither the probes nor
+    /// a [Demotion].
     DEMOTION(21),
 
     /// The metadata has a [Fork] for each full outage, restore and recovery. Older releases cannot read it.
@@ -111,8 +112,8 @@ public enum ClusterLevel {
     /// the log of such deliveries.
     public static final ClusterLevel OVERLAPPING_DELIVERIES = CONFIRMED_PARTITIONS;
 
-    /// The log of delayed records has the transactions that an administrator has aborted. Leaders of older releases
-    /// would drop what the producer delays later in the same epoch.
+    /// The log of delayed records has the transactions that an administrator has aborted. Leaders of older
+    /// releases would drop what the producer delays later in the same epoch.
     public static final ClusterLevel ABORTS_OF_DELAYED_RECORDS = CONFIRMED_PARTITIONS;
 
     /// Followers on full disks leave the ISR. Those of older releases would return to it at once.
@@ -121,8 +122,8 @@ public enum ClusterLevel {
     /// The metadata has the [Provenance] of dead-letter topics and views. Older releases cannot read its records.
     public static final ClusterLevel PROVENANCE = RECOVERY;
 
-    /// Requests that a node forwards for a client of the HTTP port have the groups of the user. Older releases cannot
-    /// read such requests.
+    /// Requests that a node forwards for a client of the HTTP port have the groups of the user. Older releases
+    /// cannot read such requests.
     public static final ClusterLevel USER_GROUPS = LARGE_CLUSTERS;
 
     /// The metadata has revoked console sessions, and the groups of the owners of delegation tokens. Older

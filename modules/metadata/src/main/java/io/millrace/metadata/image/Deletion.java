@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,12 @@
 package io.millrace.metadata.image;
 
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import java.util.List;
 
-/// A point from which the cluster goes on with stored metadata. Another history may have gone on from there before.
-/// [io.millrace.metadata.history.History] reads forks, and [io.millrace.metadata.history.Forks] makes them.
+/// A point from which the cluster goes on with stored metadata. Another history may have gone on from there
+/// before. [io.millrace.metadata.history.History] reads forks, and [io.millrace.metadata.history.Forks] makes
+/// them.
 ///
 /// @param id     differs between the forks of one parent
 /// @param number how many forks came before
@@ -58,8 +61,8 @@ public record Fork(long id, int number, long parent, long index, Cause cause, Sk
             return epoch < minEpoch() ? laterEpoch >= minEpoch() : epochGap > 0 && laterEpoch - epoch >= epochGap;
         }
 
-        /// Elections do not add to the result, so it does not depend on how many of them a snapshot lacks. A partition
-        /// that is far ahead of the others, such as a mirror, skips the whole gap.
+        /// Elections do not add to the result, so it does not depend on how many of them a snapshot lacks. A
+        /// partition that is far ahead of the others, such as a mirror, skips the whole gap.
         PartitionState applyTo(PartitionState state) {
             int epoch = state.leaderEpoch();
             int next = epoch - baseEpoch > Math.min(epochGap, ORDINARY_EPOCHS) ? epoch + epochGap : minEpoch();

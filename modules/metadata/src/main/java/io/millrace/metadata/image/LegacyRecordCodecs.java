@@ -3,6 +3,7 @@ package io.millrace.metadata.image;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
+import io.millrace.metadata.layout.FieldReader;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 

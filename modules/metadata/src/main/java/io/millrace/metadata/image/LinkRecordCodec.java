@@ -9,6 +9,8 @@ import io.millrace.metadata.image.MetadataRecord.MirrorSet;
 import io.millrace.metadata.image.MetadataRecord.SharedProducerIdsUsed;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.metadata.image.MirrorPartition.Stop;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.model.link.MirrorState;
 import java.util.Collections;
 import java.util.List;

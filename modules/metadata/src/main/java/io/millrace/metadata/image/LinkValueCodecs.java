@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.model.link.CutTransaction;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkSpec;

@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import java.util.List;
 
 /// Encodes the parts of the [Provenance], for the metadata log and for commands.

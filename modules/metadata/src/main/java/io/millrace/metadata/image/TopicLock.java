@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import org.apache.kafka.common.Uuid;
 
 /// While a node saves a topic in the object store, the topic takes no records and its queues hand out no jobs. A

@@ -8,8 +8,8 @@
 ///   tools see
 /// - Records: [MetadataRecord] is one change, [MetadataRecordCodec] its encoding; [ImageMismatchException] reports
 ///   a diverged image
-/// - Encoding: [FieldWriter] and [FieldReader] for fields, [ValueCodecs] for shared values, [VersionedMessage] for
-///   messages between nodes
+/// - Encoding: [ValueCodecs] has the values that records share with commands and responses. The codecs of records
+///   are in this package because the hash of an image covers encoded records.
 /// - Rules shared with other modules: [MinInSyncReplicas], [TopicNameRules]
 @NullMarked
 package io.millrace.metadata.image;

@@ -7,9 +7,9 @@ import static io.millrace.metadata.image.LinkValueCodecs.writeConfig;
 import static io.millrace.metadata.image.LinkValueCodecs.writePatterns;
 import static io.millrace.metadata.image.LinkValueCodecs.writeSpec;
 
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;

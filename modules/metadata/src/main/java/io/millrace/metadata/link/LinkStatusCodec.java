@@ -9,8 +9,8 @@ import static io.millrace.metadata.image.LinkValueCodecs.writeSpec;
 import static io.millrace.metadata.image.LinkValueCodecs.writeTransaction;
 import static io.millrace.metadata.image.LinkValueCodecs.writeTrouble;
 
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.MirrorStatus;

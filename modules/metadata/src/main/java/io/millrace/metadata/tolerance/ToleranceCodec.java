@@ -1,9 +1,9 @@
 package io.millrace.metadata.tolerance;
 
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
-import io.millrace.metadata.image.UnreadableRecordException;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.UnreadableRecordException;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.tolerance.Risk;
 import io.millrace.model.tolerance.ToleranceReport;
 import java.nio.ByteBuffer;

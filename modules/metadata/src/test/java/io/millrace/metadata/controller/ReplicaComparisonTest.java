@@ -8,6 +8,7 @@ import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.controller.codec.ControllerCommandCodec;
 import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

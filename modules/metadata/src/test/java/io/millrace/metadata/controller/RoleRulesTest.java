@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.controller.codec.ControllerCommandCodec;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.placement.NodeSettings;

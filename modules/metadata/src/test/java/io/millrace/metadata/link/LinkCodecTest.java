@@ -3,7 +3,7 @@ package io.millrace.metadata.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.link.CutTransaction;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.Lag;

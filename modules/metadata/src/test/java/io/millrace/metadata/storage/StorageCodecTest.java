@@ -3,7 +3,7 @@ package io.millrace.metadata.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.storage.PartitionStorage;

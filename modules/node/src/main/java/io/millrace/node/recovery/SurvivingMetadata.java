@@ -1,7 +1,7 @@
 package io.millrace.node.recovery;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.quorum.LoggedMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;

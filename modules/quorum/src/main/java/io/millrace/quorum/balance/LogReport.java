@@ -1,9 +1,9 @@
 package io.millrace.quorum.balance;
 
 import io.millrace.metadata.controller.LogPosition;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

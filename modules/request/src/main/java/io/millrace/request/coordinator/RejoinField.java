@@ -2,8 +2,8 @@ package io.millrace.request.coordinator;
 
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupResponse;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.List;

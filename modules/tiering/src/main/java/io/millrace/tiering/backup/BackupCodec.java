@@ -1,11 +1,11 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.MetadataRecordCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.sharestate.ShareStateField;
 import java.io.ByteArrayInputStream;

@@ -3,10 +3,10 @@ package io.millrace.tiering.backup;
 import static io.millrace.tiering.cut.CutOperation.CUT;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.layout.FieldReader;
 import io.millrace.model.Failure;
 import io.millrace.model.Promise;
 import io.millrace.tiering.cut.Cut;

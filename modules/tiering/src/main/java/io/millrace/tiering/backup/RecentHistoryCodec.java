@@ -1,9 +1,9 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.tiering.cut.CommitSet;
 import io.millrace.tiering.cut.CutCodec;
 import io.millrace.tiering.cut.CutHistory;

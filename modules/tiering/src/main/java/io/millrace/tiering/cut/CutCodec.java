@@ -2,10 +2,10 @@ package io.millrace.tiering.cut;
 
 import io.millrace.log.producer.LastDelivery;
 import io.millrace.log.producer.TransactionPosition;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.model.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the requests and results of a cut. Backups have some of these values too, so their layout never changes.
+/// Encodes the requests and results of a cut. Backups have some of these values too, so their layout never
+/// changes.
 public final class CutCodec {
 
     private static final int HOLD = 1;

@@ -1,6 +1,6 @@
 package io.millrace.tiering.cut;
 
-import io.millrace.metadata.image.FieldReader;
+import io.millrace.metadata.layout.FieldReader;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.operation.PrivateOperation;
 import java.nio.ByteBuffer;

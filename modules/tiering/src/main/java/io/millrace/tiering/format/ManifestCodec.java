@@ -1,12 +1,12 @@
 package io.millrace.tiering.format;
 
 import io.millrace.log.EpochHistory;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLogCodec;
-import io.millrace.metadata.image.UnreadableRecordException;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.UnreadableRecordException;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.Failure;
 import io.millrace.model.Result;
 import java.nio.ByteBuffer;

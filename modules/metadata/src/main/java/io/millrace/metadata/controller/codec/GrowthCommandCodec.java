@@ -1,11 +1,12 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.controller.codec;
 
+import io.millrace.metadata.controller.TopicCommand;
 import io.millrace.metadata.controller.TopicCommand.ChangeSplit;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.NewPartitions;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 
 /// Encodes and decodes the commands by which topics grow, within the envelope of [ControllerCommandCodec].
 final class GrowthCommandCodec {

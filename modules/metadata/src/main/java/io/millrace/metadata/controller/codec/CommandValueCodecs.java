@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.controller.codec;
 
 import io.millrace.metadata.controller.AccessCommand.NewAcl;
 import io.millrace.metadata.controller.AccessCommand.QuotaChange;
@@ -19,15 +19,16 @@ import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
 import io.millrace.metadata.controller.ReplicaCommand.ReplicaChange;
 import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
+import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.metadata.image.AclCodec;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import java.util.List;
 
 /// Encodes and decodes the values that only commands to the controller contain; for others see [ValueCodecs].

@@ -1,4 +1,4 @@
-package io.millrace.metadata.image;
+package io.millrace.metadata.layout;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -19,7 +19,8 @@ public final class FieldWriter {
     private byte[] bytes = new byte[128];
     private int size;
 
-    void clear() {
+    /// Forgets the fields, and keeps the memory.
+    public void clear() {
         size = 0;
     }
 
@@ -46,7 +47,8 @@ public final class FieldWriter {
         unsignedByte(value ? 1 : 0);
     }
 
-    void unsignedByte(int value) {
+    /// The lowest eight bits.
+    public void unsignedByte(int value) {
         ensureCapacity(1);
         bytes[size++] = (byte) value;
     }
@@ -102,7 +104,7 @@ public final class FieldWriter {
     }
 
     /// The content of another writer, with a length prefix.
-    void nested(FieldWriter other) {
+    public void nested(FieldWriter other) {
         count(other.size);
         append(ByteBuffer.wrap(other.bytes, 0, other.size));
     }
@@ -122,7 +124,8 @@ public final class FieldWriter {
             bytes[size++] = (byte) (value >>> shift);
     }
 
-    void append(ByteBuffer added) {
+    /// Consumes the bytes, and writes them without a length prefix.
+    public void append(ByteBuffer added) {
         int length = added.remaining();
         ensureCapacity(length);
         added.get(bytes, size, length);

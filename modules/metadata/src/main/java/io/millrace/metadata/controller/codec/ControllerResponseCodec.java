@@ -1,5 +1,6 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.controller.codec;
 
+import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.AclsDeleted;
 import io.millrace.metadata.controller.ControllerResponse.AlteredConfigs;
 import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
@@ -26,13 +27,13 @@ import io.millrace.metadata.controller.ControllerResponse.ShutdownProgress;
 import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.controller.ControllerResponse.TopicsDeleted;
 import io.millrace.metadata.image.AclCodec;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
-import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.metadata.image.ValueCodecs;
-import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
+import io.millrace.metadata.layout.UnreadableRecordException;
+import io.millrace.metadata.layout.VersionedMessage;
 import io.millrace.model.InsertionOrdered;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -1,12 +1,13 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.controller.codec;
 
 import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
 import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
+import io.millrace.metadata.controller.LoginCommand;
 import io.millrace.metadata.controller.LoginCommand.AddOwnerGroups;
 import io.millrace.metadata.controller.LoginCommand.CreateTokenWithGroups;
 import io.millrace.metadata.controller.LoginCommand.RevokeSession;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 
 /// The fields of a [LoginCommand], for [ControllerCommandCodec].
 final class LoginCommandCodec {

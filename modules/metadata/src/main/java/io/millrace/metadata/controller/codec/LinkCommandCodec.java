@@ -1,5 +1,6 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.controller.codec;
 
+import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.controller.LinkCommand.AdvancePromotion;
 import io.millrace.metadata.controller.LinkCommand.AdvanceRewind;
 import io.millrace.metadata.controller.LinkCommand.AlterLink;
@@ -26,12 +27,12 @@ import io.millrace.metadata.controller.LinkCommand.Unfence;
 import io.millrace.metadata.controller.LinkCommand.UpdateMirrorPartitions;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.image.AclCodec;
-import io.millrace.metadata.image.FieldReader;
-import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.LinkRecordCodec;
 import io.millrace.metadata.image.LinkValueCodecs;
 import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.ValueCodecs;
+import io.millrace.metadata.layout.FieldReader;
+import io.millrace.metadata.layout.FieldWriter;
 import io.millrace.model.link.LinkRequest;
 import java.util.List;
 

@@ -1,8 +1,8 @@
-package io.millrace.metadata.image;
+package io.millrace.metadata.layout;
 
 import java.nio.ByteBuffer;
 
-/// The envelope of a controller command or response: type, version and length, followed by the fields.
+/// The envelope of a message or a stored object: type, version and length, followed by the fields.
 ///
 /// @param description what the message is, for error messages
 /// @param version     the newest version that this release reads

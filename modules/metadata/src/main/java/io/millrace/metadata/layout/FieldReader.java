@@ -1,4 +1,4 @@
-package io.millrace.metadata.image;
+package io.millrace.metadata.layout;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -65,7 +65,8 @@ public final class FieldReader {
         return value == 1;
     }
 
-    int unsignedByte() {
+    /// From 0 to 255.
+    public int unsignedByte() {
         require(1);
         return bytes.get() & 0xff;
     }
@@ -99,7 +100,7 @@ public final class FieldReader {
     }
 
     /// A text with few values, such as the name of a mechanism. All objects that have it share its memory.
-    String keyword() {
+    public String keyword() {
         return text().intern();
     }
 
@@ -122,7 +123,7 @@ public final class FieldReader {
     }
 
     /// A length-prefixed section, as a separate reader.
-    FieldReader nested() {
+    public FieldReader nested() {
         return new FieldReader(bytes());
     }
 

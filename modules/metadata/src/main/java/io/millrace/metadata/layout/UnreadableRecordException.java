@@ -1,4 +1,4 @@
-package io.millrace.metadata.image;
+package io.millrace.metadata.layout;
 
 /// The bytes are not valid metadata records or messages, or were written by a newer release.
 public final class UnreadableRecordException extends RuntimeException {
@@ -22,7 +22,7 @@ public final class UnreadableRecordException extends RuntimeException {
     }
 
     /// @param what a clause that says which part of the metadata this release does not know
-    static UnreadableRecordException ofNewerRelease(String what) {
+    public static UnreadableRecordException ofNewerRelease(String what) {
         return new UnreadableRecordException(
                 what + ", which only newer releases of Millrace can read; start this node with the"
                         + " newest release that its cluster has run",
