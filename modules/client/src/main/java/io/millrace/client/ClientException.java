@@ -19,13 +19,23 @@ public final class ClientException extends IOException {
     }
 
     /// The cluster has responded with an error; see [Failure.Refused#of].
-    public static ClientException refused(Errors code, Optional<String> message, String subject) {
+    public static ClientException refused(Errors code, Optional<String> message, Subject subject) {
         return new ClientException(Failure.Refused.of(code, message, subject));
     }
 
+    /// The same for a subject that ACLs do not name; see [Subject#of].
+    public static ClientException refused(Errors code, Optional<String> message, String subject) {
+        return refused(code, message, Subject.of(subject));
+    }
+
     /// Throws the error of a response, if it has an error.
-    public static void check(short code, @Nullable String message, String subject) throws ClientException {
+    public static void check(short code, @Nullable String message, Subject subject) throws ClientException {
         if (code != Errors.NONE.code()) throw refused(Errors.forCode(code), Optional.ofNullable(message), subject);
+    }
+
+    /// The same for a subject that ACLs do not name; see [Subject#of].
+    public static void check(short code, @Nullable String message, String subject) throws ClientException {
+        check(code, message, Subject.of(subject));
     }
 
     public Failure failure() {

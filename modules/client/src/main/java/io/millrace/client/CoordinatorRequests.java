@@ -286,6 +286,7 @@ public final class CoordinatorRequests {
 
     /// What an error in a response for this group stands for.
     public ClientException refusal(Errors code, Optional<String> message) {
-        return ClientException.refused(code, message, (keyType == GROUP_KEY ? "group " : "transactional id ") + name);
+        return ClientException.refused(
+                code, message, keyType == GROUP_KEY ? Subject.group(name) : Subject.transactionalId(name));
     }
 }

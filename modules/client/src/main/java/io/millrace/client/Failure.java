@@ -1,9 +1,11 @@
 package io.millrace.client;
 
+import io.millrace.model.access.MissingRight;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Why the client could not do what it was asked. The caller says what its user can do about that.
 public sealed interface Failure {
@@ -14,7 +16,7 @@ public sealed interface Failure {
     /// Whether the same request may succeed later.
     default boolean isTemporary() {
         return switch (this) {
-            case Refused(var code, var _) ->
+            case Refused(var code, _, _, _) ->
                 code.exception() instanceof RetriableException
                         && code != Errors.UNKNOWN_TOPIC_OR_PARTITION
                         && code != Errors.UNKNOWN_TOPIC_ID
@@ -34,14 +36,47 @@ public sealed interface Failure {
     }
 
     /// The cluster has responded with an error.
-    record Refused(Errors code, String detail) implements Failure {
+    ///
+    /// @param reason       without the subject, and without the command that grants `missingRight`
+    /// @param missingRight the permission that the user lacks; null if it is unknown, or no command can grant it
+    record Refused(Errors code, Subject subject, String reason, @Nullable MissingRight missingRight) implements Failure {
+
+        /// A refusal that the client has worded itself.
+        public Refused(Errors code, String reason) {
+            this(code, Subject.NONE, reason, null);
+        }
 
         /// @param message of the response; may be missing
-        /// @param subject what the request was about, such as `topic orders`
-        public static Refused of(Errors code, Optional<String> message, String subject) {
+        public static Refused of(Errors code, Optional<String> message, Subject subject) {
             var reason = message.filter(text -> !text.isEmpty() && !text.equals(code.message()))
                     .orElse(code == Errors.UNKNOWN_TOPIC_OR_PARTITION ? "it does not exist" : code.message());
-            return new Refused(code, subject + ": " + reason);
+            return NodeMessages.refusal(code, subject, reason);
+        }
+
+        /// A refusal for which the client knows the missing permission. Most responses do not name it.
+        public static Refused lacking(MissingRight right, Subject subject) {
+            var code = switch (right.type()) {
+                case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
+                case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
+                case TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+                case CLUSTER, DELEGATION_TOKEN, USER -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+            };
+            return new Refused(code, subject, right.reason(), right.command().isEmpty() ? null : right);
+        }
+
+        @Override
+        public String detail() {
+            return missingRight == null ? summary() : summary() + "; " + new Remedy.Grant(missingRight).text();
+        }
+
+        /// The subject and the reason.
+        public String summary() {
+            return subject.description().isEmpty() ? reason : subject.description() + ": " + reason;
+        }
+
+        /// Whether [#detail] says what the user can do about a missing permission.
+        public boolean hasAdvice() {
+            return missingRight != null || NodeMessages.hasAdvice(reason);
         }
 
         /// Whether the user lacks a right on a topic, a group, a transactional id, a token or the cluster.

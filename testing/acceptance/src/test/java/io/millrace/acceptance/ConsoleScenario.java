@@ -388,22 +388,6 @@ class ConsoleScenario {
             """.formatted(operation, type, name));
     }
 
-    @Test
-    void aRightIsReadFromItsCommand(BrokerProcess broker) {
-        open(broker, "");
-        var script =
-                "return import('/console/right.js').then(right => Object.values(right.missingRight(arguments[0]) ??"
-                        + " {}).join())";
-        assertEquals(
-                "User:o'neil b,allow,describe_configs,topic,a b",
-                browser.run(script, "grant: millrace acl allow 'o'\\''neil b' describe-configs topic 'a b'")
-                        .asText());
-        assertEquals(
-                "User:ada,allow,alter,cluster,kafka-cluster",
-                browser.run(script, "millrace acl allow ada alter cluster").asText());
-        assertEquals("", browser.run(script, "millrace acl allow").asText());
-    }
-
     private static String format(String function, Object argument) {
         var script = "return import('/console/format.js').then(format => format[arguments[0]](arguments[1]))";
         return browser.run(script, function, argument).asText();

@@ -61,7 +61,7 @@ public final class Why extends AdminCommand {
             return List.of(Inquiry.ofGroup(kafka, name));
         } catch (ClientException e) {
             boolean isUnknown =
-                    e.failure() instanceof Failure.Refused(var code, var _) && code == Errors.GROUP_ID_NOT_FOUND;
+                    e.failure() instanceof Failure.Refused(var code, _, _, _) && code == Errors.GROUP_ID_NOT_FOUND;
             if (!isUnknown && !e.isMissingRight()) throw e;
             if (isUnknown && ofTopic != Errors.TOPIC_AUTHORIZATION_FAILED)
                 throw CommandException.notFound(

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.config.Setting;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.client.plan.Permission;
@@ -189,6 +190,6 @@ final class ExistingTopics {
         var found = settings.get(topic);
         if (found != null) return found;
         throw TopicMetadata.refusal(
-                kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, Operation.DESCRIBE_CONFIGS);
+                kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, Subject.topic(topic), Operation.DESCRIBE_CONFIGS);
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.client.queue.NewQueue;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.queue.QueueRetention;
 import io.millrace.client.queue.QueueSettings;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
@@ -133,7 +134,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
         var warnings = new ArrayList<>(creation.warnings());
         // the entry follows that advice already
-        if (topic.namesConsumers()) warnings.removeIf(warning -> warning.contains(TopicEntry.CONSUMERS));
+        if (topic.namesConsumers()) warnings.removeIf(QueueRetention.growthWarning(wanted.name())::equals);
         return new Plan(steps, warnings);
     }
 

@@ -6,14 +6,10 @@ import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.QuorumReplica;
 import io.millrace.json.Json;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /// `millrace cluster quorum`: shows the replication state of the metadata log.
@@ -36,21 +32,12 @@ final class ClusterQuorum extends AdminCommand {
     static final String HINT = "start the voters that are down; if most are lost permanently, on the machine of a"
             + " node that runs: millrace cluster recover --dry-run";
 
-    /// @param index         the end of its log; null if unknown
-    /// @param lastContactMs time since its last contact with the leader; null if there was none
-    private record Row(
-            int id,
-            String role,
-            @Nullable Long index,
-            @Nullable Long behind,
-            @Nullable Long lastContactMs) {}
-
     @Override
     public int execute() throws Exception {
         var quorum = ClusterState.awaitQuorumIfAllowed(kafka(), connectionOptions.timeout())
                 .orElseThrow(() -> CommandException.failed(
                         "the metadata quorum has no leader: more than half of its voters must be up", HINT));
-        var rows = rows(quorum);
+        var rows = QuorumReplica.of(quorum).stream().sorted(Comparator.comparingInt(QuorumReplica::node)).toList();
         if (json) {
             print(Json.object(
                     "leader", quorum.leaderId(),
@@ -60,10 +47,10 @@ final class ClusterQuorum extends AdminCommand {
                             Json.array(
                                     rows,
                                     row -> Json.object(
-                                            "id", row.id(),
-                                            "role", row.role(),
+                                            "id", row.node(),
+                                            "role", format(row.role()),
                                             "index", row.index(),
-                                            "behind", row.behind(),
+                                            "behind", row.lag(),
                                             "heardMs", row.lastContactMs()))));
             return ExitCode.OK;
         }
@@ -76,36 +63,17 @@ final class ClusterQuorum extends AdminCommand {
             var heard = row.lastContactMs() == null
                     ? null
                     : DurationFormat.formatSeconds(Duration.ofMillis(row.lastContactMs())) + " ago";
-            table.addRow(row.id(), row.role(), row.index(), row.behind(), heard);
+            table.addRow(row.node(), format(row.role()), row.index(), row.lag(), heard);
         }
         print(table);
         return ExitCode.OK;
     }
 
-    private static List<Row> rows(PartitionData quorum) {
-        // The leader reports the current time of its own clock as its own last contact.
-        long nowMs = quorum.currentVoters().stream()
-                .filter(voter -> voter.replicaId() == quorum.leaderId())
-                .mapToLong(ReplicaState::lastFetchTimestamp)
-                .findFirst()
-                .orElse(0);
-        var rows = new ArrayList<Row>();
-        for (var voter : quorum.currentVoters()) {
-            rows.add(row(quorum, voter, voter.replicaId() == quorum.leaderId() ? "leader" : "voter", nowMs));
-        }
-        for (var observer : quorum.observers()) rows.add(row(quorum, observer, "follower", nowMs));
-        rows.sort(Comparator.comparingInt(Row::id));
-        return rows;
-    }
-
-    private static Row row(PartitionData quorum, ReplicaState replica, String role, long nowMs) {
-        boolean isKnown = replica.logEndOffset() >= 0;
-        var heard = replica.lastFetchTimestamp();
-        return new Row(
-                replica.replicaId(),
-                role,
-                isKnown ? replica.logEndOffset() : null,
-                isKnown ? Math.max(0, quorum.highWatermark() - replica.logEndOffset()) : null,
-                heard >= 0 ? Math.max(0, nowMs - heard) : null);
+    private static String format(QuorumReplica.Role role) {
+        return switch (role) {
+            case CONTROLLER -> "leader";
+            case VOTER -> "voter";
+            case OBSERVER -> "follower";
+        };
     }
 }

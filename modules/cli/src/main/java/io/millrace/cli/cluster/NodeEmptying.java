@@ -8,6 +8,7 @@ import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.BalanceQuery;
 import io.millrace.cli.query.NodeContents;
+import io.millrace.client.NodeMessages;
 import io.millrace.client.cluster.NodeChanges;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
@@ -109,7 +110,7 @@ final class NodeEmptying {
     void requirePossible(BalancePlan plan, Optional<String> alternative) throws CommandException {
         var obstacles = new PlannedMoves(plan)
                 .obstacles().stream()
-                        .filter(why -> !why.contains(BalancePlan.NO_LEADER))
+                        .filter(why -> !NodeMessages.isMissingLeader(why))
                         .toList();
         if (obstacles.isEmpty()) return;
         int more = obstacles.size() - 1;

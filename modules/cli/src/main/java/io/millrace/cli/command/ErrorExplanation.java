@@ -53,8 +53,11 @@ public final class ErrorExplanation {
         return switch (thrown) {
             case CommandException failure -> failure;
             case ClientException e
-            when e.failure() instanceof Failure.Refused(var code, var detail) && code != Errors.UNKNOWN_TOPIC_ID ->
-                ofCluster(code.exception(detail), rights, connectionOptions, context);
+            when e.failure() instanceof Failure.Refused refused && refused.code().exception() instanceof AuthorizationException ->
+                CommandException.failed("not allowed: " + messageOf(e), rights.hint(refused, connectionOptions.user()), e);
+            case ClientException e
+            when e.failure() instanceof Failure.Refused refused && refused.code() != Errors.UNKNOWN_TOPIC_ID ->
+                ofCluster(refused.code().exception(refused.detail()), rights, connectionOptions, context);
             case ClientException e
             when e.failure() instanceof Failure.NoSuchUser ->
                 CommandException.notFound(messageOf(e), "list the users with: millrace user list");

@@ -1,15 +1,15 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.Failure;
+import io.millrace.client.Subject;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Says how a user gets the right that it lacks. Brokers say it too, but only in responses that have a message.
@@ -21,34 +21,19 @@ public record MissingRights(Operation operation, String topic) {
     /// For commands that only look at topics, which the error names.
     static final MissingRights DESCRIBE = new MissingRights(Operation.DESCRIBE, "TOPIC");
 
-    // The module `client` names what was refused only at the start of its message: see Failure.Refused.of.
-    private static final Pattern TOPIC_SUBJECT = Pattern.compile("(?:group .+ in )?topic (\\S+): Topic authorization");
-    private static final Pattern GROUP_SUBJECT = Pattern.compile("group (.+?)(?: in topic \\S+)?: Group authorization");
-
-    /// The command for the administrator; null if the message has it, or the right is not known.
+    /// The command for the administrator; null if the refusal has advice already, or the right is not known.
     ///
     /// @param user the name of the user, without a type
     @Nullable
-    String hint(AuthorizationException refusal, String user) {
-        if (MissingRight.isExplainedIn(ErrorExplanation.messageOf(refusal))) return null;
-        var right = switch (refusal) {
-            case TopicAuthorizationException e ->
-                right(
-                        user,
-                        ResourceType.TOPIC,
-                        e.unauthorizedTopics().stream()
-                                .findFirst()
-                                .or(() -> nameIn(e, TOPIC_SUBJECT))
-                                .orElse(topic));
-            case GroupAuthorizationException e ->
-                right(
-                        user,
-                        ResourceType.GROUP,
-                        e.groupId() == null ? nameIn(e, GROUP_SUBJECT).orElse("GROUP") : e.groupId());
+    String hint(Failure.Refused refusal, String user) {
+        if (refusal.hasAdvice()) return null;
+        var subject = refusal.subject();
+        var right = switch (refusal.code()) {
+            case TOPIC_AUTHORIZATION_FAILED -> right(user, ResourceType.TOPIC, subject, topic);
+            case GROUP_AUTHORIZATION_FAILED -> right(user, ResourceType.GROUP, subject, "GROUP");
+            case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> right(user, ResourceType.TRANSACTIONAL_ID, subject, "ID");
             // a producer first asks for its id, which needs the right to write to any topic
-            case ClusterAuthorizationException _
-            when operation == Operation.WRITE -> right(user, ResourceType.TOPIC, topic);
-            case TransactionalIdAuthorizationException _ -> right(user, ResourceType.TRANSACTIONAL_ID, "ID");
+            case CLUSTER_AUTHORIZATION_FAILED -> operation == Operation.WRITE ? right(user, ResourceType.TOPIC, subject, topic) : null;
             default -> null;
         };
         if (right == null || right.command().isEmpty()) return null;
@@ -56,12 +41,19 @@ public record MissingRights(Operation operation, String topic) {
         return sources + "an administrator grants the permission with: " + right.command();
     }
 
-    private static Optional<String> nameIn(AuthorizationException refusal, Pattern subject) {
-        var matcher = subject.matcher(ErrorExplanation.messageOf(refusal));
-        return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();
+    /// The same for a refusal that one of Kafka's clients has thrown.
+    @Nullable
+    String hint(AuthorizationException refusal, String user) {
+        var subject = switch (refusal) {
+            case TopicAuthorizationException e -> e.unauthorizedTopics().stream().findFirst().map(Subject::topic).orElse(Subject.NONE);
+            case GroupAuthorizationException e when e.groupId() != null -> Subject.group(e.groupId());
+            default -> Subject.NONE;
+        };
+        var message = Optional.ofNullable(refusal.getMessage());
+        return hint(Failure.Refused.of(Errors.forException(refusal), message, subject), user);
     }
 
-    private MissingRight right(String user, ResourceType type, String name) {
-        return new MissingRight("User:" + user, operation, type, name);
+    private MissingRight right(String user, ResourceType type, Subject subject, String defaultName) {
+        return new MissingRight("User:" + user, operation, type, subject.name(type).orElse(defaultName));
     }
 }

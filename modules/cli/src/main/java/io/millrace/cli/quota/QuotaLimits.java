@@ -3,6 +3,7 @@ package io.millrace.cli.quota;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
+import io.millrace.client.NodeMessages;
 import io.millrace.client.security.Quotas;
 import io.millrace.config.SpellingSuggestion;
 import java.util.Collection;
@@ -65,7 +66,7 @@ public final class QuotaLimits {
     static CommandException explain(Exception refusal, Collection<String> names) {
         var message = ErrorExplanation.messageOf(refusal);
         var problem = names.stream()
-                .filter(name -> !NAMES.contains(name) && message.endsWith(" " + name))
+                .filter(name -> !NAMES.contains(name) && NodeMessages.isAboutQuota(message, name))
                 .findFirst()
                 .map(QuotaLimits::unknown)
                 .orElse(message);

@@ -8,6 +8,7 @@ import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.FieldNames;
+import io.millrace.client.Subject;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
@@ -97,7 +98,7 @@ final class TopicDescribe extends AdminCommand {
         var settings = Setting.ofTopic(kafka(), name).orElse(null);
         if (settings == null)
             throw TopicMetadata.refusal(
-                    kafka(), Errors.TOPIC_AUTHORIZATION_FAILED, name, "topic " + name, Operation.DESCRIBE_CONFIGS);
+                    kafka(), Errors.TOPIC_AUTHORIZATION_FAILED, name, Subject.topic(name), Operation.DESCRIBE_CONFIGS);
         var held = sizes.heldRecords(name);
         var differing = settings.stream()
                 .filter(entry ->

@@ -7,7 +7,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.OptionConverter;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.client.ClientException;
-import io.millrace.client.Failure;
 import io.millrace.client.storage.BackupTime;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.json.Json;
@@ -87,9 +86,7 @@ final class TopicRestoreCommand extends AdminCommand {
             if (json) printJson(name, restored);
             else printText(name, restored);
         } catch (ClientException e) {
-            if (e.failure() instanceof Failure.Refused(var code, var detail)
-                    && code == Errors.UNKNOWN_TOPIC_OR_PARTITION)
-                throw new CommandException(ExitCode.NOT_FOUND, detail, null, e);
+            if (e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION)) throw new CommandException(ExitCode.NOT_FOUND, e.failure().detail(), null, e);
             throw e;
         }
         return ExitCode.OK;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.client.Failure;
+import io.millrace.client.Subject;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import java.util.Optional;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,18 +28,17 @@ class MissingRightsTest {
 
     @Test
     void theHintNamesWhatWasRefused() {
-        assertHintEndsWith("ann describe topic orders", Errors.TOPIC_AUTHORIZATION_FAILED, "topic orders");
-        assertHintEndsWith("ann describe group 'a: b'", Errors.GROUP_AUTHORIZATION_FAILED, "group a: b");
-        assertHintEndsWith("ann describe group mail", Errors.GROUP_AUTHORIZATION_FAILED, "group mail in topic jobs");
-        assertHintEndsWith("ann describe topic jobs", Errors.TOPIC_AUTHORIZATION_FAILED, "group mail in topic jobs");
+        assertHintEndsWith("ann describe topic orders", Errors.TOPIC_AUTHORIZATION_FAILED, Subject.topic("orders"));
+        assertHintEndsWith("ann describe group 'a: b'", Errors.GROUP_AUTHORIZATION_FAILED, Subject.group("a: b"));
+        assertHintEndsWith("ann describe group mail", Errors.GROUP_AUTHORIZATION_FAILED, Subject.groupInTopic("mail", "jobs"));
+        assertHintEndsWith("ann describe topic jobs", Errors.TOPIC_AUTHORIZATION_FAILED, Subject.groupInTopic("mail", "jobs"));
     }
 
-    private static void assertHintEndsWith(String right, Errors code, String subject) {
-        var refusal = code.exception(
-                Failure.Refused.of(code, Optional.empty(), subject).detail());
+    private static void assertHintEndsWith(String right, Errors code, Subject subject) {
+        var refusal = Failure.Refused.of(code, Optional.empty(), subject);
         assertEquals(
                 "an administrator grants the permission with: millrace acl allow " + right,
-                MissingRights.DESCRIBE.hint((AuthorizationException) refusal, "ann"));
+                MissingRights.DESCRIBE.hint(refusal, "ann"));
     }
 
     @Test

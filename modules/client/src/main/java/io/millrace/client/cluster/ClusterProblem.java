@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.Remedy;
 import io.millrace.metadata.image.ClusterLevel;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
@@ -18,8 +21,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 /// @param kind    for programs
 /// @param summary what is wrong, in a few words
 /// @param detail  what is wrong, the cause first
-/// @param next    what to do
-public record ClusterProblem(Kind kind, String summary, String detail, String next) {
+/// @param remedy  what to do
+public record ClusterProblem(Kind kind, String summary, String detail, Remedy remedy) {
 
     /// Causes come before their effects.
     public enum Kind {
@@ -42,6 +45,16 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
 
     private static final String FOR_MORE_SPACE =
             "delete topics or records, lower the retention of large topics, or enlarge the disk";
+
+    /// A problem that only a person can solve.
+    private ClusterProblem(Kind kind, String summary, String detail, String advice) {
+        this(kind, summary, detail, new Remedy.Advice(advice));
+    }
+
+    /// What to do, for people.
+    public String next() {
+        return remedy.text();
+    }
 
     /// The problems of nodes and partitions, causes before their effects.
     public static List<ClusterProblem> causesFirst(List<NodeStatus> nodes, List<MetadataResponseTopic> topics) {
@@ -79,7 +92,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                     "the upgrade is not finished",
                     "the upgrade to this release is not finished: the feature level is %d, and can be %d"
                             .formatted(level.number(), ClusterLevel.NEWEST.number()),
-                    "when all nodes run this release: millrace cluster upgrade"));
+                    new Remedy.FinishUpgrade()));
         return problems;
     }
 
@@ -153,7 +166,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                     Kind.DRAINED_NODE,
                     "node %d is drained".formatted(node.id()),
                     "node %d leads no partitions, because it was drained".formatted(node.id()),
-                    "after its maintenance: millrace node drain %d --undo".formatted(node.id())));
+                    new Remedy.UndrainNode(node.id())));
     }
 
     private static String nextForDisk(NodeStatus node) {
@@ -179,7 +192,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                                     cause(down(cluster, offline), Set.of(), Set.of()),
                                     offline.counted("has", "have"),
                                     offline.names()),
-                    nextForOffline(cluster, offline)));
+                    remedyForOffline(cluster, offline)));
     }
 
     private static void addUnderReplicated(ClusterState cluster, List<ClusterProblem> problems) {
@@ -246,7 +259,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
     }
 
     /// A node that runs already may be without the log directory of these partitions.
-    private static String nextForOffline(ClusterState cluster, Selection offline) {
+    private static Remedy remedyForOffline(ClusterState cluster, Selection offline) {
         var running = new TreeSet<Integer>();
         for (var node : cluster.nodes())
             if (node.lacksDisk() && offline.nodes.contains(node.id())) running.add(node.id());
@@ -256,9 +269,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
         if (!running.isEmpty())
             steps.add("mount or repair the disk with these partitions, then restart " + format(running));
         if (!stopped.isEmpty()) steps.add("start %s, where the messages are".formatted(format(stopped)));
-        steps.add("if the messages are lost permanently: millrace topic recover-partition "
-                + (offline.count == 1 ? offline.example : "--all"));
-        return String.join("; ", steps);
+        return new Remedy.GiveUpRecords(steps, offline.count == 1 ? offline.first.getFirst() : null);
     }
 
     /// For example `node 3`, or `nodes 1, 2 and 3`.
@@ -273,24 +284,21 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
 
         private static final int MAX_NAMES = 3;
 
-        private final List<String> first = new ArrayList<>();
+        private final List<TopicPartition> first = new ArrayList<>();
         private final Set<Integer> nodes = new TreeSet<>();
         private int count;
 
-        /// The first partition, as commands name it.
-        private String example = "";
-
         /// @param nodesToStart whose start would help
         void add(MetadataResponseTopic topic, MetadataResponsePartition partition, Collection<Integer> nodesToStart) {
-            if (count == 0) example = topic.name() + " " + partition.partitionIndex();
             count++;
-            if (first.size() < MAX_NAMES) first.add("%s-%d".formatted(topic.name(), partition.partitionIndex()));
+            if (first.size() < MAX_NAMES) first.add(new TopicPartition(topic.name(), partition.partitionIndex()));
             nodes.addAll(nodesToStart);
         }
 
         String names() {
             int others = count - first.size();
-            return String.join(", ", first) + (others == 0 ? "" : " and %,d more".formatted(others));
+            return first.stream().map(TopicPartition::toString).collect(Collectors.joining(", "))
+                    + (others == 0 ? "" : " and %,d more".formatted(others));
         }
 
         /// Their number with the form of a verb that fits it, such as `2 partitions are`.

@@ -2,9 +2,11 @@ package io.millrace.client.cluster;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.Subject;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.layout.UnreadableRecordException;
@@ -25,7 +27,6 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.Errors;
 
 /// The nodes, topics and controller of the cluster, as far as the client may see them.
 ///
@@ -132,8 +133,7 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
             if (!e.isMissingRight()) return Optional.empty();
             var right =
                     new MissingRight(kafka.user(), Operation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-            throw ClientException.refused(
-                    Errors.CLUSTER_AUTHORIZATION_FAILED, Optional.of(right.message()), "the metadata quorum");
+            throw new ClientException(Failure.Refused.lacking(right, Subject.of("the metadata quorum")));
         } catch (IOException | UnsupportedVersionException _) {
             return Optional.empty();
         }

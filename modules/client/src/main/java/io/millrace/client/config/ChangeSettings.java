@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Step;
 import io.millrace.config.ConfigKey;
@@ -100,9 +101,15 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
     private void change(RequestSender kafka, boolean validateOnly) throws IOException, InterruptedException {
         Retries.within(kind == ConfigResource.Type.BROKER ? kafka.timeout() : Duration.ZERO, () -> {
             var result = send(kafka, validateOnly);
-            ClientException.check(result.errorCode(), result.errorMessage(), subject(kind, name));
+            ClientException.check(result.errorCode(), result.errorMessage(), subjectOf(kind, name));
             return result;
         });
+    }
+
+    /// What a refusal to read or change the settings of a resource is about.
+    static Subject subjectOf(ConfigResource.Type kind, String name) {
+        if (kind == ConfigResource.Type.TOPIC) return Subject.topic(name);
+        return kind == ConfigResource.Type.GROUP ? Subject.group(name) : Subject.of(subject(kind, name));
     }
 
     /// Such as `topic orders` or `all nodes`.

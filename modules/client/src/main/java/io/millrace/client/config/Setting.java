@@ -60,8 +60,8 @@ public record Setting(
         return of(kafka, ConfigResource.Type.TOPIC, topic);
     }
 
-    /// The settings of many topics, by topic. Topics that do not exist, or whose settings the client may not see, are
-    /// left out.
+    /// The settings of many topics, by topic. Topics that do not exist, or whose settings the client may not see,
+    /// are left out.
     ///
     /// @param names of the wanted settings; null for all
     public static SortedMap<String, List<Setting>> ofTopics(
@@ -152,7 +152,7 @@ public record Setting(
                 ? kafka.send(Integer.parseInt(name), Call.of(request), timeout)
                 : kafka.send(Call.of(request), timeout);
         var result = response.results().getFirst();
-        ClientException.check(result.errorCode(), result.errorMessage(), ChangeSettings.subject(kind, name));
+        ClientException.check(result.errorCode(), result.errorMessage(), ChangeSettings.subjectOf(kind, name));
         return result.configs().stream()
                 .map(Setting::of)
                 .sorted(Comparator.comparing(Setting::name))
@@ -175,8 +175,8 @@ public record Setting(
                 synonyms);
     }
 
-    /// Topic settings that Kafka does not have are listed as read-only defaults, so that nobody copies them to Kafka;
-    /// their synonyms have the true source.
+    /// Topic settings that Kafka does not have are listed as read-only defaults, so that nobody copies them to
+    /// Kafka; their synonyms have the true source.
     private static String sourceOf(DescribeConfigsResourceResult entry) {
         boolean hasTrueSource = entry.readOnly()
                 && entry.configSource() == ConfigSource.DEFAULT.id()

@@ -2,6 +2,7 @@ package io.millrace.client.deadletter;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
@@ -33,6 +34,6 @@ public record DeadLetterTopicId(String name, Uuid id) implements Step {
     void requireUnchanged(RequestSender kafka) throws IOException, InterruptedException {
         if (!equals(find(kafka, name)))
             throw ClientException.refused(
-                    Errors.UNKNOWN_TOPIC_ID, Optional.of("it was deleted while it was read"), "topic " + name);
+                    Errors.UNKNOWN_TOPIC_ID, Optional.of("it was deleted while it was read"), Subject.topic(name));
     }
 }

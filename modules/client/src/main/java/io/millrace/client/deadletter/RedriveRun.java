@@ -3,6 +3,7 @@ package io.millrace.client.deadletter;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.topic.TopicMetadata;
@@ -85,7 +86,8 @@ public final class RedriveRun {
         if (source == null) {
             fail(
                     candidate,
-                    Failure.Refused.of(Errors.TOPIC_AUTHORIZATION_FAILED, Optional.empty(), "topic " + origin.topic()));
+                    Failure.Refused.of(
+                            Errors.TOPIC_AUTHORIZATION_FAILED, Optional.empty(), Subject.topic(origin.topic())));
             return;
         }
         if (!options.trustsHeaders() && !redrive.isConfirmed(candidate, source)) return;

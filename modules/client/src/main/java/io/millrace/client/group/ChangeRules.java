@@ -2,6 +2,7 @@ package io.millrace.client.group;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Permission;
 import io.millrace.model.access.Operation;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class ChangeRules {
     static void check(String group, Errors code) throws ClientException {
         if (code == Errors.NON_EMPTY_GROUP || code == Errors.UNKNOWN_MEMBER_ID)
             throw new ClientException(new Failure.Refused(Errors.NON_EMPTY_GROUP, "group " + group + " has members"));
-        ClientException.check(code.code(), null, "group " + group);
+        ClientException.check(code.code(), null, Subject.group(group));
     }
 
     /// One of the errors in a response, or `NONE`.

@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
@@ -41,7 +42,7 @@ public record RemoveMembers(String group, List<Member> members) implements Step 
                             .setReason("removed with millrace group remove-members"));
         var response =
                 new CoordinatorRequests(group).send(kafka, Call.of(request), each -> Errors.forCode(each.errorCode()));
-        ClientException.check(response.errorCode(), null, "group " + group);
+        ClientException.check(response.errorCode(), null, Subject.group(group));
         for (var member : response.members())
             if (member.errorCode() != Errors.UNKNOWN_MEMBER_ID.code())
                 ClientException.check(member.errorCode(), null, "member " + member.memberId());

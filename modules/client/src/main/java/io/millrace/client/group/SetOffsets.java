@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
@@ -92,7 +93,7 @@ public record SetOffsets(String group, boolean isShared, Map<TopicPartition, Off
         if (code == Errors.POLICY_VIOLATION && response instanceof AlterShareGroupOffsetsResponseData altered) {
             // without a reason for the whole group, single partitions were refused
             var reason = altered.errorCode() == code.code() ? altered.errorMessage() : ClientState.SHARE_STATES_FULL;
-            ClientException.check(code.code(), reason, "group " + group);
+            ClientException.check(code.code(), reason, Subject.group(group));
         }
         ChangeRules.check(group, code);
     }

@@ -7,6 +7,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
@@ -152,7 +153,7 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
                 throw ClientException.refused(
                         Errors.forCode(topic.errorCode()),
                         Optional.ofNullable(topic.errorMessage()),
-                        "topic " + topic.topicName());
+                        Subject.topic(topic.topicName()));
     }
 
     /// Only a client inside a node knows the feature level.

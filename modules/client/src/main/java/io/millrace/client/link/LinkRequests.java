@@ -4,8 +4,8 @@ import static io.millrace.client.operation.LinkOperation.LINK;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
-import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
@@ -88,6 +88,6 @@ public final class LinkRequests {
     }
 
     private static ClientException refused(Errors code, String reason) {
-        return new ClientException(new Failure.Refused(code, reason));
+        return ClientException.refused(code, Optional.of(reason), Subject.NONE);
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.ResourceType;
 import io.millrace.wire.PrivateTag;
@@ -38,13 +39,8 @@ public final class PermissionCheck {
         var missing = missing(kafka, needed);
         if (missing.isEmpty()) return;
         var first = missing.getFirst();
-        var code = switch (first.type()) {
-            case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
-            case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
-            default -> Errors.CLUSTER_AUTHORIZATION_FAILED;
-        };
         var right = new MissingRight(kafka.user(), first.operation(), first.type(), first.name());
-        throw new ClientException(new Failure.Refused(code, right.message()));
+        throw new ClientException(Failure.Refused.lacking(right, Subject.NONE));
     }
 
     /// The permissions that the user lacks.
@@ -96,7 +92,7 @@ public final class PermissionCheck {
                                     Errors.forCode(response.groups().getFirst().errorCode()))
                     .groups()
                     .getFirst();
-            ClientException.check(described.errorCode(), null, "group " + group);
+            ClientException.check(described.errorCode(), null, Subject.group(group));
             return described.authorizedOperations();
         } catch (ClientException e) {
             if (e.isMissingRight()) return NO_OPERATIONS;

@@ -1,19 +1,17 @@
 package io.millrace.client.produce;
 
 import io.millrace.client.Failure;
+import io.millrace.client.NodeMessages;
+import io.millrace.client.Subject;
 import io.millrace.model.record.RecordBatch;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Tells which messages are the reason why a leader has refused a whole batch.
 final class BatchRefusal {
-
-    /// The limit depends on settings of the leader, so only its words tell it.
-    private static final Pattern SIZE_LIMIT = Pattern.compile("max\\.message\\.bytes of topic \\S+ is (\\d{1,10})");
 
     private final MessageBatch batch;
     private final Failure ofBatch;
@@ -24,15 +22,15 @@ final class BatchRefusal {
     BatchRefusal(String topic, MessageBatch batch, PartitionProduceResponse result) {
         this.batch = batch;
         var code = Errors.forCode(result.errorCode());
-        var subject = "partition %d of %s".formatted(batch.partition().index(), topic);
+        var subject = Subject.partition(topic, batch.partition().index());
         ofBatch = Failure.Refused.of(code, Optional.ofNullable(result.errorMessage()), subject);
         if (batch.messages().size() == 1) return;
         for (var error : result.recordErrors())
             ofMessages.put(
                     error.batchIndex(),
                     Failure.Refused.of(code, Optional.ofNullable(error.batchIndexErrorMessage()), subject));
-        var limit = SIZE_LIMIT.matcher(String.valueOf(result.errorMessage()));
-        if (code == Errors.MESSAGE_TOO_LARGE && limit.find()) blameLargerThan(Long.parseLong(limit.group(1)));
+        if (code == Errors.MESSAGE_TOO_LARGE)
+            NodeMessages.maxBatchBytes(String.valueOf(result.errorMessage())).ifPresent(this::blameLargerThan);
     }
 
     private void blameLargerThan(long maxBytes) {

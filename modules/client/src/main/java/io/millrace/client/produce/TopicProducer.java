@@ -3,6 +3,7 @@ package io.millrace.client.produce;
 import io.millrace.client.Call;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.produce.IdempotentProducers.Partition;
 import io.millrace.client.produce.IdempotentProducers.Producer;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes messages to one topic, for one request of a user. Keys are placed by the topic's partitioner.
 ///
-/// With acks=all, the batches are those of idempotent producers. If the leader of a partition changes, they are sent to
-/// the next one, which recognizes what it has.
+/// With acks=all, the batches are those of idempotent producers. If the leader of a partition changes, they are
+/// sent to the next one, which recognizes what it has.
 public final class TopicProducer {
 
     public static final short ACKS_ALL = -1;
@@ -84,8 +85,8 @@ public final class TopicProducer {
         this.producers = producers;
     }
 
-    /// Writes the messages, and returns their outcomes in the same order. Those of one partition are one batch. Call it
-    /// once.
+    /// Writes the messages, and returns their outcomes in the same order. Those of one partition are one batch.
+    /// Call it once.
     ///
     /// @param limit counts the batches with an idempotency key
     public List<Outcome> write(List<NewMessage> messages, RecognizedBatches limit)
@@ -320,7 +321,7 @@ public final class TopicProducer {
                         kafka,
                         isCreating ? Errors.LEADER_NOT_AVAILABLE : code,
                         topic,
-                        "topic " + topic,
+                        Subject.topic(topic),
                         Operation.WRITE);
             known = kafka.image().readableTopic(topic);
             if (known.isEmpty()) Thread.sleep(RETRY);
@@ -328,7 +329,7 @@ public final class TopicProducer {
         // a hidden topic must look like a missing topic, and with acks=0 the leader reports no refusal
         if (!kafka.allows(acks == 0 ? Operation.WRITE : Operation.DESCRIBE, topic))
             throw TopicMetadata.refusal(
-                    kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, Operation.WRITE);
+                    kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, Subject.topic(topic), Operation.WRITE);
         return known.get();
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.record.BatchBuilder;
@@ -43,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes batches and committed offsets in short transactions. A batch that is refused does not end its
 /// transaction. Only one thread may use it.
 ///
-/// It adds partitions to a transaction itself, so it can do with every broker that has transactions. Delayed records
-/// need [#useVersion2].
+/// It adds partitions to a transaction itself, so it can do with every broker that has transactions. Delayed
+/// records need [#useVersion2].
 public final class TransactionalProducer {
 
     /// A partition of any topic.
@@ -118,7 +119,8 @@ public final class TransactionalProducer {
         epoch = response.producerEpoch();
     }
 
-    /// Lets the brokers add partitions, and gives each transaction its own epoch. Called before the first transaction.
+    /// Lets the brokers add partitions, and gives each transaction its own epoch. Called before the first
+    /// transaction.
     public void useVersion2() {
         isVersion2 = true;
     }
@@ -188,7 +190,7 @@ public final class TransactionalProducer {
     private Failure.Refused send(Target target, ByteBuffer batch) throws IOException, InterruptedException {
         var code = leaders.containsKey(target) ? Errors.NONE : findLeaders(target);
         if (code == Errors.NONE && !isVersion2 && !added.contains(target)) code = add(target);
-        if (code != Errors.NONE) return Failure.Refused.of(code, Optional.empty(), target.toString());
+        if (code != Errors.NONE) return Failure.Refused.of(code, Optional.empty(), Subject.of(target.toString()));
         var data = new PartitionProduceData()
                 .setIndex(target.partition())
                 .setRecords(MemoryRecords.readableRecords(batch.duplicate()));
@@ -204,9 +206,12 @@ public final class TransactionalProducer {
             var result =
                     response.responses().iterator().next().partitionResponses().getFirst();
             return Failure.Refused.of(
-                    Errors.forCode(result.errorCode()), Optional.ofNullable(result.errorMessage()), target.toString());
+                    Errors.forCode(result.errorCode()),
+                    Optional.ofNullable(result.errorMessage()),
+                    Subject.of(target.toString()));
         } catch (UnansweredException e) {
-            return Failure.Refused.of(Errors.REQUEST_TIMED_OUT, Optional.ofNullable(e.getMessage()), target.toString());
+            return Failure.Refused.of(
+                    Errors.REQUEST_TIMED_OUT, Optional.ofNullable(e.getMessage()), Subject.of(target.toString()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.group.SetOffsets;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.plan.Effect;
@@ -62,7 +63,7 @@ record BeginReading(String queue, String topic, int plannedPartitions) implement
         for (var code = attempt(kafka); code != Errors.NONE; code = attempt(kafka)) {
             boolean isTemporary = code == Errors.FENCED_STATE_EPOCH || code.exception() instanceof RetriableException;
             if (!isTemporary || System.nanoTime() - deadlineNs >= 0)
-                throw ClientException.refused(code, Optional.empty(), "group %s in topic %s".formatted(queue, topic));
+                throw ClientException.refused(code, Optional.empty(), Subject.groupInTopic(queue, topic));
             Thread.sleep(RETRY_DELAY);
         }
     }
@@ -78,7 +79,7 @@ record BeginReading(String queue, String topic, int plannedPartitions) implement
             SetOffsets.ofShareGroup(queue, topic, offsets).run(kafka);
             return Errors.NONE;
         } catch (ClientException e) {
-            if (!(e.failure() instanceof Failure.Refused(var code, var _))) throw e;
+            if (!(e.failure() instanceof Failure.Refused(var code, _, _, _))) throw e;
             if (code == Errors.POLICY_VIOLATION) throw e;
             // workers have created the group, and begin at the first record because of its settings
             return code == Errors.NON_EMPTY_GROUP ? Errors.NONE : code;

@@ -3,6 +3,7 @@ package io.millrace.client.queue;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
@@ -16,8 +17,8 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
-/// Adds a queue to `retention.consumers` of a topic, or removes it. The cluster edits the list, so that queues that
-/// are created at the same time do not drop each other.
+/// Adds a queue to `retention.consumers` of a topic, or removes it. The cluster edits the list, so that queues
+/// that are created at the same time do not drop each other.
 record ChangeConsumers(String topic, String queue, boolean isAdded) implements Step {
 
     @Override
@@ -58,6 +59,6 @@ record ChangeConsumers(String topic, String queue, boolean isAdded) implements S
         var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
         request.resources().add(resource);
         var result = kafka.send(Call.of(request)).responses().getFirst();
-        ClientException.check(result.errorCode(), result.errorMessage(), "topic " + topic);
+        ClientException.check(result.errorCode(), result.errorMessage(), Subject.topic(topic));
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
@@ -140,7 +141,7 @@ record DeadLetterTopic(
             var request =
                     DEAD_LETTER_TOPIC.request(new DeadLetterTopicOperation.Creation(queue, consumed, retentionMs));
             var response = kafka.send(Call.of(request));
-            ClientException.check(response.errorCode(), response.errorMessage(), "topic " + name);
+            ClientException.check(response.errorCode(), response.errorMessage(), Subject.topic(name));
         }
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
@@ -67,7 +68,7 @@ record QueueParts(
                         call,
                         each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var group = response.groups().getFirst();
-        ClientException.check(group.errorCode(), group.errorMessage(), "group " + name);
+        ClientException.check(group.errorCode(), group.errorMessage(), Subject.group(name));
         var begun = new TreeMap<String, Set<Integer>>();
         for (var topic : group.topics())
             for (var partition : topic.partitions())

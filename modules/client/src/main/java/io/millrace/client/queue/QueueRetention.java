@@ -8,7 +8,7 @@ import java.util.Objects;
 
 /// For how long the topic of a queue keeps the jobs: the settings that decide it, and what a user should know of
 /// them. Pure.
-final class QueueRetention {
+public final class QueueRetention {
 
     private static final String UNLIMITED = Long.toString(QueueSettings.UNLIMITED);
 
@@ -72,7 +72,7 @@ final class QueueRetention {
     }
 
     /// For a topic that [keeps finished jobs][#keepsFinishedJobs].
-    static String growthWarning(String queue) {
+    public static String growthWarning(String queue) {
         return ("other clients may have read topic %1$s, so it keeps finished jobs and grows without limit; if"
                         + " all readers commit offsets, you can delete finished jobs by naming the queue and every"
                         + " other group or queue that needs them:"

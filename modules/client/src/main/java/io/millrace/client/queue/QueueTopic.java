@@ -2,6 +2,7 @@ package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
@@ -46,7 +47,7 @@ record QueueTopic(String name, Uuid id, Errors code, Map<Integer, Integer> leade
     void requireLeaders() throws ClientException {
         if (!hasLeaders())
             throw ClientException.refused(
-                    exists() ? Errors.LEADER_NOT_AVAILABLE : code, Optional.empty(), "topic " + name);
+                    exists() ? Errors.LEADER_NOT_AVAILABLE : code, Optional.empty(), Subject.topic(name));
     }
 
     /// The partitions that have a leader, by that node.
@@ -74,7 +75,7 @@ record QueueTopic(String name, Uuid id, Errors code, Map<Integer, Integer> leade
                     timestamp,
                     IsolationLevel.READ_COMMITTED,
                     TIMEOUT)) {
-                ClientException.check(found.errorCode(), null, "topic " + name);
+                ClientException.check(found.errorCode(), null, Subject.topic(name));
                 offsets.put(found.partitionIndex(), found.offset());
             }
         }

@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.wire.record.CommittedBatches;
@@ -29,8 +30,9 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /// Counts the messages that a consumer of committed messages gets from a topic. One thread at a time may use it.
 ///
-/// The distance between offsets is only an upper bound: transaction markers, aborted and delayed messages, and what
-/// compaction or a view leaves out have offsets too. So this fetches the batches, and adds up what their headers say.
+/// The distance between offsets is only an upper bound: transaction markers, aborted and delayed messages, and
+/// what compaction or a view leaves out have offsets too. So this fetches the batches, and adds up what their
+/// headers say.
 public final class MessageCounter {
 
     private static final int FETCH_BYTES = 1 << 20;
@@ -137,7 +139,7 @@ public final class MessageCounter {
             else if (first > count.next()) counts.put(partition, new Count(0, first, count.end()));
             return 0;
         }
-        if (code != Errors.NONE) throw ClientException.refused(code, Optional.empty(), "topic " + topic);
+        if (code != Errors.NONE) throw ClientException.refused(code, Optional.empty(), Subject.topic(topic));
         counts.put(partition, add(count, data));
         return FetchResponse.recordsSize(data);
     }

@@ -2,6 +2,7 @@ package io.millrace.client.read;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.Subject;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Splits;
@@ -18,8 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// for those of its ancestors that are read too.
 public final class PartitionSource implements MessageSource {
 
-    /// For how long a request waits for new leaders, whatever its timeout is. They are usually elected in less than
-    /// a second.
+    /// For how long a request waits for new leaders, whatever its timeout is. They are usually elected in less
+    /// than a second.
     private static final Duration MAX_ELECTION = Duration.ofSeconds(5);
 
     private final KafkaSession kafka;
@@ -65,7 +66,7 @@ public final class PartitionSource implements MessageSource {
                 throw ClientException.refused(
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
                         Optional.of("it was deleted and created again, so its offsets have another meaning"),
-                        "topic " + topic);
+                        Subject.topic(topic));
             if (!messages.isEmpty()) return messages;
 
             boolean isComplete = reader.missing() == Errors.NONE;
@@ -76,7 +77,7 @@ public final class PartitionSource implements MessageSource {
             var left = Duration.ofNanos(isComplete ? leftNs : Math.max(leftNs, electionEndNs - nowNs));
             if (!left.isPositive()) {
                 if (isComplete) return messages;
-                throw ClientException.refused(reader.missing(), Optional.empty(), "topic " + topic);
+                throw ClientException.refused(reader.missing(), Optional.empty(), Subject.topic(topic));
             }
             var pause = isComplete && waiting.isEmpty() ? MAX_WAIT : RETRY;
             newRecords.await(kafka, topic, reader.endOffsets(), wakeup, left.compareTo(pause) < 0 ? left : pause);

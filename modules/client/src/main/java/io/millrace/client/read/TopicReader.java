@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.Failure.MessageTooLarge;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.read.CommittedRecords.Page;
 import io.millrace.client.topic.OffsetLookup;
@@ -81,8 +82,8 @@ public final class TopicReader {
     /// The partition that the next read begins with, so that none has to wait for the others forever.
     private int firstPartition;
 
-    /// @param mayRestart whether to begin at the first message when the wanted offset is after the end, as in a topic
-    ///     that was deleted and created again. Otherwise that is an error.
+    /// @param mayRestart whether to begin at the first message when the wanted offset is after the end, as in a
+    ///     topic that was deleted and created again. Otherwise that is an error.
     public TopicReader(String topic, boolean mayRestart) {
         this(topic, mayRestart, "");
     }
@@ -111,7 +112,7 @@ public final class TopicReader {
                 throw ClientException.refused(
                         missing == Errors.NONE ? Errors.OFFSET_NOT_AVAILABLE : missing,
                         Optional.of("its messages cannot be read now: a leader or the object store does not respond"),
-                        "topic " + topic);
+                        Subject.topic(topic));
             Thread.sleep(MessageSource.RETRY);
         }
     }
@@ -164,8 +165,7 @@ public final class TopicReader {
             isBehind = false;
             var byLeader = PartitionLeaders.group(kafka, topic, partitionsInTurn());
             if (byLeader.values().stream().mapToInt(List::size).sum() < positions.size()) {
-                if (!PartitionLeaders.exists(kafka, topic))
-                    throw PartitionLeaders.missing(kafka, topic, "topic " + topic);
+                if (!PartitionLeaders.exists(kafka, topic)) throw PartitionLeaders.missing(kafka, topic);
                 missing = Errors.LEADER_NOT_AVAILABLE;
             }
             for (var leader : byLeader.entrySet()) {
@@ -263,8 +263,7 @@ public final class TopicReader {
     }
 
     private ClientException refusal(RequestSender kafka, Errors code, int partition) throws InterruptedException {
-        return TopicMetadata.refusal(
-                kafka, code, topic, "partition %d of %s".formatted(partition, topic), Operation.READ);
+        return TopicMetadata.refusal(kafka, code, topic, Subject.partition(topic, partition), Operation.READ);
     }
 
     /// Where to continue when the partition does not have the wanted offset. Messages that were deleted are

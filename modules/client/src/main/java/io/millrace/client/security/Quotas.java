@@ -8,6 +8,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
@@ -124,7 +125,7 @@ public record Quotas(Map<Entity, SortedMap<String, Double>> limits) {
                 if (code == Errors.CLUSTER_AUTHORIZATION_FAILED) {
                     var right = new MissingRight(
                             kafka.user(), Operation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-                    throw new ClientException(new Failure.Refused(code, right.message()));
+                    throw new ClientException(Failure.Refused.lacking(right, Subject.NONE));
                 }
                 ClientException.check(result.errorCode(), result.errorMessage(), entity.toString());
             }

@@ -1,6 +1,7 @@
 package io.millrace.client.share;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.Topic;
@@ -93,7 +94,7 @@ final class LeaseFetch {
         if (code == Errors.POLICY_VIOLATION) {
             onError(code, new ClientException(requests.refusal(code, data.errorMessage())));
         } else if (code != Errors.NONE) {
-            onError(code, TopicMetadata.refusal(requests.kafka(), code, name, "topic " + name, Operation.READ));
+            onError(code, TopicMetadata.refusal(requests.kafka(), code, name, Subject.topic(name), Operation.READ));
         } else if (!data.acquiredRecords().isEmpty()) {
             var partition = new PartitionId(topicId, data.partitionIndex());
             messages.add(new AcquiredBatches(name, partition, messages.lease(), data), lockMs);

@@ -3,6 +3,7 @@ package io.millrace.client.share;
 import io.millrace.client.Call;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.MissingRight;
@@ -133,9 +134,9 @@ record LeaseRequests(KafkaSession kafka, String group) {
     ///
     /// @param message of the response
     Failure refusal(Errors code, @Nullable String message) throws InterruptedException {
-        var reason = code == Errors.GROUP_AUTHORIZATION_FAILED
-                ? new MissingRight(kafka.user(), Operation.READ, ResourceType.GROUP, group).message()
-                : message;
-        return Failure.Refused.of(code, Optional.ofNullable(reason), "group " + group);
+        if (code != Errors.GROUP_AUTHORIZATION_FAILED)
+            return Failure.Refused.of(code, Optional.ofNullable(message), Subject.group(group));
+        var right = new MissingRight(kafka.user(), Operation.READ, ResourceType.GROUP, group);
+        return Failure.Refused.lacking(right, Subject.group(group));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.client.share;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.Subject;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.ClusterLevel;
@@ -106,7 +107,7 @@ public final class ShareClient implements AutoCloseable {
         for (var topic : topics) {
             var result = response.responses().find(topic.id());
             if (result != null && result.partitions().getFirst().errorCode() == code.code())
-                throw TopicMetadata.refusal(kafka, code, topic.name(), "topic " + topic.name(), Operation.READ);
+                throw TopicMetadata.refusal(kafka, code, topic.name(), Subject.topic(topic.name()), Operation.READ);
         }
     }
 

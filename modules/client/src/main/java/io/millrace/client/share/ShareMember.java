@@ -37,14 +37,16 @@ final class ShareMember {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
 
-    /// Between heartbeats while partitions are missing in the assignment. After a failure the pause is the longest.
+    /// Between heartbeats while partitions are missing in the assignment. After a failure the pause is the
+    /// longest.
     private static final RetryDelay PAUSE = new RetryDelay(10, 1_000);
 
     /// For how long a request waits for the first partitions of its topics; then it fails. Longer than an idle
     /// member stays in its group at the source of a link.
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(25);
 
-    /// @param userGroups logins of one user with different groups have different permissions, so they share no member
+    /// @param userGroups logins of one user with different groups have different permissions, so they share no
+    ///     member
     record Key(String user, Set<String> userGroups, String group, Set<String> topics) {}
 
     private final Key key;
@@ -106,7 +108,7 @@ final class ShareMember {
 
     /// The search for the coordinator does not say which right is missing.
     private ClientException explained(ClientException refusal) throws InterruptedException {
-        return refusal.failure() instanceof Failure.Refused(var code, var _)
+        return refusal.failure() instanceof Failure.Refused(var code, _, _, _)
                         && code == Errors.GROUP_AUTHORIZATION_FAILED
                 ? refusal(code, null)
                 : refusal;

@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.config.ClusterFeatures;
 import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Effect;
@@ -95,6 +96,6 @@ public record AddPartitions(String topic, int from, int to, boolean keepsOrder, 
         var grown = new CreatePartitionsTopic().setName(topic).setCount(to).setAssignments(null);
         request.topics().add(keepsOrder ? PrivateTag.KEEP_ORDER.add(grown) : grown);
         for (var result : kafka.send(Call.of(request)).results())
-            ClientException.check(result.errorCode(), result.errorMessage(), "topic " + topic);
+            ClientException.check(result.errorCode(), result.errorMessage(), Subject.topic(topic));
     }
 }

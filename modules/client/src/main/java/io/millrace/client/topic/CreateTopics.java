@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Step;
 import java.io.IOException;
 import java.util.List;
@@ -68,7 +69,7 @@ public record CreateTopics(List<TopicSpec> topics) implements Step {
                     .removeIf(topic -> results.find(topic.name()).errorCode() == Errors.NONE.code());
             for (var result : results)
                 if (!hasProgress || result.errorCode() != Errors.THROTTLING_QUOTA_EXCEEDED.code())
-                    ClientException.check(result.errorCode(), result.errorMessage(), "topic " + result.name());
+                    ClientException.check(result.errorCode(), result.errorMessage(), Subject.topic(result.name()));
         }
     }
 }

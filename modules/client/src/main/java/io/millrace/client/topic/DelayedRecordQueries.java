@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.config.Setting;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
@@ -74,8 +75,8 @@ public final class DelayedRecordQueries {
             var answer = question.operation().answerOrFailure(response);
             if (!(answer instanceof DelayedAnswer.Failed(var code, var reason))) return answer;
             if (code == Errors.TOPIC_AUTHORIZATION_FAILED)
-                throw TopicMetadata.refusal(kafka, code, topic, "topic " + topic, needed);
-            var refusal = ClientException.refused(code, Optional.of(reason), "topic " + topic);
+                throw TopicMetadata.refusal(kafka, code, topic, Subject.topic(topic), needed);
+            var refusal = ClientException.refused(code, Optional.of(reason), Subject.topic(topic));
             if (!refusal.failure().isTemporary() || System.nanoTime() - deadlineNs >= 0) throw refusal;
             Thread.sleep(RETRY_DELAY);
         }

@@ -5,6 +5,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
+import io.millrace.client.Subject;
 import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
@@ -120,6 +121,6 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
         var reason = code == Errors.POLICY_VIOLATION.code()
                 ? "the topic is read-only, or its cleanup.policy is compact"
                 : null;
-        ClientException.check(code, reason, "partition %d of %s".formatted(partition, topic));
+        ClientException.check(code, reason, Subject.partition(topic, partition));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.plan.Effect;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
@@ -60,7 +61,7 @@ public record DeleteTopics(List<String> topics) implements Step {
             boolean hasProgress = left.removeIf(topic -> results.find(topic).errorCode() == Errors.NONE.code());
             for (var result : results)
                 if (!hasProgress || result.errorCode() != Errors.THROTTLING_QUOTA_EXCEEDED.code())
-                    ClientException.check(result.errorCode(), result.errorMessage(), "topic " + result.name());
+                    ClientException.check(result.errorCode(), result.errorMessage(), Subject.topic(result.name()));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
@@ -93,7 +94,7 @@ public final class OffsetLookup {
             boolean isOver = System.nanoTime() - deadlineNs >= 0;
             if (isTemporary && isOver && mayLeaveOut) break;
             if (!isTemporary || isOver)
-                throw TopicMetadata.refusal(kafka, code, topic, "topic " + topic, Operation.READ);
+                throw TopicMetadata.refusal(kafka, code, topic, Subject.topic(topic), Operation.READ);
             Thread.sleep(RETRY);
         }
         var without = new TreeSet<Integer>();

@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReservedTopics;
@@ -80,7 +81,7 @@ public final class PartitionLeaders {
     public static Topic require(KafkaSession kafka, String topic) throws IOException, InterruptedException {
         var found = kafka.image().readableTopic(topic);
         if (found.isPresent() && kafka.allows(Operation.DESCRIBE, topic)) return found.get();
-        throw missing(kafka, topic, "topic " + topic);
+        throw missing(kafka, topic);
     }
 
     /// @throws ClientException when the topic has no such partition, or the client may not know of the topic
@@ -93,10 +94,13 @@ public final class PartitionLeaders {
     }
 
     /// Why the client cannot use what the metadata does not have. A client without rights is not told that.
-    public static ClientException missing(RequestSender kafka, String topic, String what)
-            throws IOException, InterruptedException {
+    public static ClientException missing(RequestSender kafka, String topic) throws IOException, InterruptedException {
         var code = Errors.forCode(TopicMetadata.find(kafka, topic, false).errorCode());
         return TopicMetadata.refusal(
-                kafka, code == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : code, topic, what, Operation.READ);
+                kafka,
+                code == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : code,
+                topic,
+                Subject.topic(topic),
+                Operation.READ);
     }
 }

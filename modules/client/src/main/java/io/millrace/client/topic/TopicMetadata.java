@@ -2,7 +2,9 @@ package io.millrace.client.topic;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -134,22 +136,18 @@ public final class TopicMetadata {
         var found = find(kafka, topic, false);
         var code = Errors.forCode(found.errorCode());
         if (code == Errors.NONE) return found;
-        throw refusal(kafka, code, topic, "topic " + topic);
+        throw refusal(kafka, code, topic, Subject.topic(topic), Operation.DESCRIBE);
     }
 
-    /// @param what the client has asked for
-    public static ClientException refusal(RequestSender kafka, Errors code, String topic, String what)
-            throws InterruptedException {
-        return refusal(kafka, code, topic, what, Operation.DESCRIBE);
-    }
-
+    /// What an error in a response about a topic stands for.
+    ///
     /// @param needed the right that the client lacks if that is the problem: most responses do not say it
-    public static ClientException refusal(RequestSender kafka, Errors code, String topic, String what, Operation needed)
+    public static ClientException refusal(
+            RequestSender kafka, Errors code, String topic, Subject what, Operation needed)
             throws InterruptedException {
-        var missingRight = code == Errors.TOPIC_AUTHORIZATION_FAILED
-                ? Optional.of(new MissingRight(kafka.user(), needed, ResourceType.TOPIC, topic).message())
-                : Optional.<String>empty();
-        return ClientException.refused(code, missingRight, what);
+        if (code != Errors.TOPIC_AUTHORIZATION_FAILED) return ClientException.refused(code, Optional.empty(), what);
+        var right = new MissingRight(kafka.user(), needed, ResourceType.TOPIC, topic);
+        return new ClientException(Failure.Refused.lacking(right, what));
     }
 
     private static List<MetadataResponseTopic> ask(RequestSender kafka, MetadataRequestData request)

@@ -3,6 +3,7 @@ package io.millrace.client.why;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.cluster.NodeStatus;
@@ -133,7 +134,7 @@ public final class Inquiry {
         if (nodeCauses.ofCutOff().isPresent()) return UNKNOWN_STATUS;
         var topic = TopicMetadata.find(kafka, name, false);
         if (topic.errorCode() != Errors.NONE.code())
-            throw ClientException.refused(Errors.forCode(topic.errorCode()), Optional.empty(), "topic " + name);
+            throw ClientException.refused(Errors.forCode(topic.errorCode()), Optional.empty(), Subject.topic(name));
         demotions.putAll(nodeCauses.ofDemotions(topic));
         var query = ClientQuery.of("", name);
         var probe = new TopicProbe(kafka, nodes, topic);

@@ -3,6 +3,7 @@ package io.millrace.client.why;
 import static io.millrace.client.why.Phrases.argument;
 
 import io.millrace.client.KafkaSession;
+import io.millrace.client.NodeMessages;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.model.DurationText;
 import io.millrace.model.activity.ClientReport;
@@ -186,7 +187,7 @@ record MemberCauses(
                                 who(most.getLast()),
                                 leaves ? "left" : "changed its subscription or asked for it",
                                 most.size());
-        boolean timesOut = rebalances.stream().anyMatch(event -> event.reason().contains("timed out"));
+        boolean timesOut = rebalances.stream().anyMatch(event -> NodeMessages.isSessionTimeout(event.reason()));
         return Optional.of(new Cause(
                 Cause.Kind.REBALANCES,
                 "The group keeps rebalancing: in the last 10 minutes, %s.%s"

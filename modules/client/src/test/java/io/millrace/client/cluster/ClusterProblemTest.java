@@ -3,6 +3,7 @@ package io.millrace.client.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.client.Remedy;
 import io.millrace.client.cluster.ClusterProblem.Kind;
 import io.millrace.client.cluster.ClusterState.Quorum;
 import io.millrace.config.ServerSettings;
@@ -126,6 +127,7 @@ class ClusterProblemTest {
     void aDrainedNodeNamesTheCommandThatEndsIt() {
         var problems = find(List.of(node(2, NodeState.DRAINED, List.of())), topic());
         assertEquals(Kind.DRAINED_NODE, problems.getFirst().kind());
+        assertEquals(new Remedy.UndrainNode(2), problems.getFirst().remedy());
         assertEquals(
                 "after its maintenance: millrace node drain 2 --undo",
                 problems.getFirst().next());

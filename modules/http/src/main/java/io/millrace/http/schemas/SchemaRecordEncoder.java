@@ -2,7 +2,9 @@ package io.millrace.http.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.Subject;
 import io.millrace.http.rest.message.RecordEncoder;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonText;
@@ -22,8 +24,6 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,7 @@ public final class SchemaRecordEncoder implements RecordEncoder {
     private void requireRightToWrite(KafkaSession client, String topic) throws Problem, InterruptedException {
         if (SchemaRights.of(rules, client) instanceof SchemaRights rights && !rights.mayWrite(topic)) {
             var missing = new MissingRight(client.user(), Operation.WRITE, ResourceType.TOPIC, topic);
-            throw Problem.of(Errors.TOPIC_AUTHORIZATION_FAILED, Optional.of(missing.message()), "topic " + topic);
+            throw Problem.of(Failure.Refused.lacking(missing, Subject.topic(topic)));
         }
     }
 

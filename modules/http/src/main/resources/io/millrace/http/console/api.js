@@ -15,6 +15,7 @@ export class Problem extends Error {
     this.title = document.title || '';
     this.next = document.next || '';
     this.code = document.code || '';
+    this.missingPermission = document.missing_permission || null;
   }
 }
 

@@ -28,7 +28,7 @@ export function showProblems(problems) {
   replace(line, h('strong', null, capitalised(first)),
     others.length > 0 && [h('span', {class: 'wide'}, ` · ${others.join(' · ')}`), h('span', {class: 'narrow'}, ` · ${others.length} more`)]);
   replace(list, sorted.map(problem => h('li', {'data-kind': problem.kind},
-    h('p', null, capitalised(problem.detail)), h('p', null, command(capitalised(problem.next)), ' ', mendButton(problem.next)))));
+    h('p', null, capitalised(problem.detail)), h('p', null, command(capitalised(problem.next)), ' ', mendButton(problem)))));
   if (!details.isConnected) document.getElementById('banner').append(details);
 }
 

@@ -4,18 +4,17 @@ import {h, button} from './dom.js';
 import {get, path, send} from './api.js';
 import {openDialog} from './dialog.js';
 
-const MENDS = [
-  {
-    command: /millrace node drain (\d+) --undo/,
+/// By the `remedy` of a problem of the cluster. The functions get that problem.
+const MENDS = {
+  'undrain-node': {
     name: 'Let it lead again',
     action: 'Let it lead',
-    title: node => `Let node ${node} lead partitions again?`,
+    title: ({node}) => `Let node ${node} lead partitions again?`,
     content: 'Clients go on at once with the new leaders.',
-    run: node => send('PATCH', path`nodes/${node}`, {body: {drained: false}}),
-    done: node => `Node ${node} can lead partitions again`,
+    run: ({node}) => send('PATCH', path`nodes/${node}`, {body: {drained: false}}),
+    done: ({node}) => `Node ${node} can lead partitions again`,
   },
-  {
-    command: /millrace cluster upgrade/,
+  'finish-upgrade': {
     name: 'Finish the upgrade',
     action: 'Finish it',
     title: () => 'Finish the upgrade?',
@@ -23,38 +22,31 @@ const MENDS = [
     run: async () => send('PATCH', 'cluster', {body: {feature_level: (await get('cluster')).supported_feature_level}}),
     done: () => 'The upgrade is finished',
   },
-  {
-    command: /millrace topic recover-partition (--all|\S+ \d+)/,
+  'recover-partitions': {
     name: 'Give up the messages',
     action: 'Give them up',
     dangerous: true,
-    title: which => `Recover ${which === '--all' ? 'all partitions without a leader' : which.replace(' ', '-')}?`,
+    title: ({topic, partition}) => `Recover ${topic ? `${topic}-${partition}` : 'all partitions without a leader'}?`,
     content: 'Messages that only stopped nodes have are lost, even if these nodes come back. If they can be started again, do that instead.',
-    run: which => {
-      const [topic, partition] = which.split(' ');
-      return send('POST', 'partitions/recover', {body: which === '--all' ? {all: true} : {topic, partition: Number(partition)}});
-    },
+    run: ({topic, partition}) => send('POST', 'partitions/recover', {body: topic ? {topic, partition} : {all: true}}),
     done: () => 'The partitions have leaders again',
   },
-];
+};
 
-/// The button for the command in a text; null if there is none.
-export function mendButton(text) {
-  for (const mend of MENDS) {
-    const found = mend.command.exec(text || '');
-    if (found) return button(mend.name, () => ask(mend, found[1]), 'small');
-  }
-  return null;
+/// The button for the remedy of a problem; null if no request can carry it out.
+export function mendButton(problem) {
+  const mend = MENDS[problem.remedy];
+  return mend ? button(mend.name, () => ask(mend, problem), 'small') : null;
 }
 
-function ask(mend, subject) {
+function ask(mend, problem) {
   openDialog({
-    title: mend.title(subject),
+    title: mend.title(problem),
     action: mend.action,
     dangerous: mend.dangerous,
     content: h('p', null, mend.content),
-    submit: () => mend.run(subject),
-    done: mend.done(subject),
+    submit: () => mend.run(problem),
+    done: mend.done(problem),
     next: () => dispatchEvent(new Event('fixed')),
   });
 }

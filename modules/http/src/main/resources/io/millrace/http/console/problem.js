@@ -5,10 +5,9 @@ import {get, send, userName} from './api.js';
 import {command} from './command.js';
 import {openModal} from './modal.js';
 import {note} from './note.js';
-import {missingRight} from './right.js';
 
 export function problemText(problem) {
-  return [h('strong', null, problem.message), problem.next && h('p', null, command(problem.next), ' ', grantButton(problem.next))];
+  return [h('strong', null, problem.message), problem.next && h('p', null, command(problem.next), ' ', grantButton(problem.missingPermission))];
 }
 
 export const errorBox = problem => h('div', {class: 'error', role: 'alert'}, problemText(problem));
@@ -24,8 +23,7 @@ export const taskButton = (text, place, work) => button(text, async ({target}) =
 /// Who may see the ACLs, by name. Others are not offered a button that would fail.
 const administrators = new Map();
 
-function grantButton(text) {
-  const right = missingRight(text);
+function grantButton(right) {
   if (!right) return null;
   const user = userName();
   const offer = h('button', {class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');

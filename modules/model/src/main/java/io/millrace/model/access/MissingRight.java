@@ -9,20 +9,19 @@ import java.util.regex.Pattern;
 /// @param name      the name of the resource, as in the request: whether there is such a resource is not said
 public record MissingRight(String principal, Operation operation, ResourceType type, String name) {
 
-    private static final String USER = "User:";
+    /// Introduces [#command] in a message. Clients recognise it, and [#OWN_PREFIX] too, so neither may change.
+    public static final String GRANTED_WITH = "an administrator grants it with: ";
 
-    private static final String OWN_PREFIX = " may create topics that begin with ";
+    /// Part of [#messageForTenant].
+    public static final String OWN_PREFIX = " may create topics that begin with ";
+
+    private static final String USER = "User:";
 
     /// Topic names are not longer. The response must not become much larger than the request.
     private static final int MAX_NAME_CHARS = 249;
 
     /// What a shell takes as it is.
     private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_.:@%+=/,-]+");
-
-    /// Whether an error message already says what the user may do, or how it gets the right.
-    public static boolean isExplainedIn(String message) {
-        return message.contains("millrace acl allow") || message.contains(OWN_PREFIX);
-    }
 
     /// For a tenant that has asked for a topic without its prefix: a right to that topic would end the separation
     /// of tenants.
@@ -33,10 +32,14 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// What is missing, and the command that grants it.
     public String message() {
         var command = command();
+        return command.isEmpty() ? reason() : reason() + "; " + GRANTED_WITH + command;
+    }
+
+    /// What is missing.
+    public String reason() {
         var sources = isForCopies() ? ", and the sources of its records" : "";
-        var remedy = command.isEmpty() ? "" : "; an administrator grants it with: " + command;
-        return "%s needs permission to %s %s%s%s"
-                .formatted(principal, operation, ResourcePattern.of(type, name), sources, remedy);
+        return "%s needs permission to %s %s%s"
+                .formatted(principal, operation, ResourcePattern.of(type, name), sources);
     }
 
     /// Whether this is about reading a topic whose name says that it has copies of records. Then an ACL for the

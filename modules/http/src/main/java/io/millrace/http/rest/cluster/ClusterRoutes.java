@@ -8,6 +8,7 @@ import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.cluster.ToleranceText;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RemedyFields;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
@@ -112,13 +113,15 @@ public final class ClusterRoutes {
                     .field("offline_partitions", health.offline())
                     .field("under_replicated_partitions", health.underReplicated())
                     .startArray("problems");
-            for (var problem : problems)
-                out.startObject()
+            for (var problem : problems) {
+ out.startObject()
                         .field("kind", problem.kind().format())
                         .field("summary", problem.summary())
                         .field("detail", problem.detail())
-                        .field("next", problem.next())
-                        .endObject();
+                        .field("next", problem.next());
+ RemedyFields.write(problem.remedy(), out);
+ out.endObject();
+ }
             out.endArray().name("fault_tolerance");
             tolerance.ifPresentOrElse(report -> writeTolerance(report, out), out::nullValue);
             out.endObject();

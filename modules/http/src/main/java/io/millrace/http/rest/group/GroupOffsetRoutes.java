@@ -4,6 +4,7 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.FieldNames;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.Subject;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.group.GroupLag;
@@ -169,7 +170,7 @@ public final class GroupOffsetRoutes {
                             .formatted(partition.partition(), topic),
                     "commit there, or stop the members of the group first; if the topic was created again, read first");
         return code == Errors.UNKNOWN_TOPIC_OR_PARTITION || code == Errors.TOPIC_AUTHORIZATION_FAILED
-                ? Problem.of(code, Optional.empty(), "partition %d of %s".formatted(partition.partition(), topic))
+                ? Problem.of(code, Optional.empty(), Subject.partition(topic, partition.partition()))
                 : Problem.of(coordinator.refusal(code, Optional.empty()).failure());
     }
 

@@ -51,7 +51,8 @@ public final class LinkRoutes {
     }
 
     private static Problem problemOf(Failure failure) {
-        if (!(failure instanceof Failure.Refused(var code, var detail))) return Problem.of(failure);
+        if (!(failure instanceof Failure.Refused(var code, _, _, _))) return Problem.of(failure);
+        var detail = failure.detail();
         return switch (code) {
             case RESOURCE_NOT_FOUND ->
                 Problem.of(404, "no such link or mirror", detail, "GET /api/v1/links lists the links");

@@ -1,6 +1,7 @@
 package io.millrace.http.rest.message;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Subject;
 import io.millrace.client.read.MessageCounter;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
@@ -33,7 +34,7 @@ public final class CountRoute {
         } catch (ClientException e) {
             if (!e.isMissingRight()) throw e;
             throw TopicMetadata.refusal(
-                    kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic.name(), "topic " + topic.name(), Operation.READ);
+                    kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic.name(), Subject.topic(topic.name()), Operation.READ);
         }
         var next = new TreeMap<>(firsts); // a partition that is missing now must not be counted twice
         counter.counts().forEach((partition, count) -> next.put(partition, count.next()));

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.message;
 
+import io.millrace.client.Subject;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.PartitionSource;
 import io.millrace.client.read.ReadBudget;
@@ -179,7 +180,7 @@ public final class SearchRoute implements Route {
             throw Problem.of(
                     Errors.LEADER_NOT_AVAILABLE,
                     Optional.of("no partition has a leader that responds"),
-                    "topic " + topic.name());
+                    Subject.topic(topic.name()));
     }
 
     /// Waits for new messages, from `offset` on; without it from now on.

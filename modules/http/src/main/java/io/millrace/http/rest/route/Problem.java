@@ -1,6 +1,8 @@
 package io.millrace.http.rest.route;
 
 import io.millrace.client.Failure;
+import io.millrace.client.Remedy;
+import io.millrace.client.Subject;
 import io.millrace.json.JsonOutput;
 import io.millrace.model.access.MissingRight;
 import java.util.Objects;
@@ -15,23 +17,24 @@ public final class Problem extends Exception {
     /// The header with which a client can repeat a request that writes messages, without writing them twice.
     public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
-    /// In the messages of [MissingRight].
-    private static final String GRANTED_WITH = "; an administrator grants it with: ";
-
     /// Why a group can have members although its clients have stopped.
     public static final String MEMBERS_OVER_HTTP =
             "; one that reads over HTTP leaves 60 seconds after its last request, or when its stream ends";
 
     private final int status;
     private final String title;
-    private final String next;
+    private final transient Remedy remedy;
     private final String code;
 
     private Problem(int status, String title, String detail, String next, String code) {
+        this(status, title, detail, new Remedy.Advice(next), code);
+    }
+
+    private Problem(int status, String title, String detail, Remedy remedy, String code) {
         super(detail, null, false, false);
         this.status = status;
         this.title = title;
-        this.next = next;
+        this.remedy = remedy;
         this.code = code;
     }
 
@@ -49,7 +52,7 @@ public final class Problem extends Exception {
 
     /// The same, with the part of the request that it is about.
     public Problem in(String part) {
-        return new Problem(status, title, part + ": " + getMessage(), next, code);
+        return new Problem(status, title, part + ": " + getMessage(), remedy, code);
     }
 
     /// The same, with other advice.
@@ -73,7 +76,7 @@ public final class Problem extends Exception {
     /// The problem that a failure of the Kafka client stands for.
     public static Problem of(Failure failure) {
         return switch (failure) {
-            case Failure.Refused(var code, var detail) -> ofError(code, detail);
+            case Failure.Refused refused -> ofRefusal(refused);
             case Failure.NoSuchPartition _ -> of(404, "no such partition", failure.detail(), "leave the partition out");
             case Failure.OffsetAfterEnd read ->
                 invalid(failure.detail(), "begin with offset=%d to wait for new messages".formatted(read.end()));
@@ -116,7 +119,7 @@ public final class Problem extends Exception {
             case Failure.OutOfRange(var detail, var advice) -> of(400, "invalid setting", detail, advice);
             case Failure.NoSuchUser _ -> of(404, "no such user", failure.detail(), "list them with: GET /api/v1/users");
             case Failure.NoSuchNode _ -> of(404, "no such node", failure.detail(), "GET /api/v1/nodes lists the nodes");
-            case Failure.NoSuchSetting _ -> ofError(Errors.INVALID_CONFIG, failure.detail());
+            case Failure.NoSuchSetting _ -> ofRefusal(new Failure.Refused(Errors.INVALID_CONFIG, failure.detail()));
             case Failure.SessionEnded _ -> of(401, "login required", failure.detail(), "log in again");
             case Failure.Stopping _ -> of(503, "stopping", failure.detail(), "ask another node");
             case Failure.TooManyGaps gaps -> of(409, "conflict", gaps.detail(), gaps.advice());
@@ -146,11 +149,13 @@ public final class Problem extends Exception {
     }
 
     /// The problem that an error of the cluster stands for; see [Failure.Refused#of].
-    public static Problem of(Errors code, Optional<String> message, String subject) {
+    public static Problem of(Errors code, Optional<String> message, Subject subject) {
         return of(Failure.Refused.of(code, message, subject));
     }
 
-    private static Problem ofError(Errors code, String detail) {
+    private static Problem ofRefusal(Failure.Refused refused) {
+        var code = refused.code();
+        var detail = refused.detail();
         return switch (code) {
             case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
                 new Problem(
@@ -159,7 +164,7 @@ public final class Problem extends Exception {
             case TOPIC_AUTHORIZATION_FAILED,
                     GROUP_AUTHORIZATION_FAILED,
                     TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                    CLUSTER_AUTHORIZATION_FAILED -> missingRight(detail, code);
+                    CLUSTER_AUTHORIZATION_FAILED -> missingRight(refused);
             case GROUP_SUBSCRIBED_TO_TOPIC ->
                 new Problem(
                         409,
@@ -212,18 +217,12 @@ public final class Problem extends Exception {
         };
     }
 
-    /// Most messages of the cluster end with the command that grants the right.
-    private static Problem missingRight(String detail, Errors code) {
-        int command = detail.indexOf(GRANTED_WITH);
-        if (command >= 0)
-            return new Problem(
-                    403,
-                    "missing right",
-                    detail.substring(0, command),
-                    detail.substring(command + 2), // without the semicolon
-                    code.name());
-        var next = MissingRight.isExplainedIn(detail) ? "" : "an administrator grants it with: millrace acl allow";
-        return new Problem(403, "missing right", detail, next, code.name());
+    private static Problem missingRight(Failure.Refused refused) {
+        var right = refused.missingRight();
+        Remedy remedy = right == null
+                ? new Remedy.Advice(refused.hasAdvice() ? "" : MissingRight.GRANTED_WITH + "millrace acl allow")
+                : new Remedy.Grant(right);
+        return new Problem(403, "missing right", refused.summary(), remedy, refused.code().name());
     }
 
     private static Problem ofOther(Errors code, String detail) {
@@ -252,8 +251,9 @@ public final class Problem extends Exception {
                 .field("title", title)
                 .field("status", status)
                 .field("detail", String.valueOf(getMessage()));
-        if (!next.isEmpty()) out.field("next", next);
+        if (!remedy.text().isEmpty()) out.field("next", remedy.text());
         if (!code.isEmpty()) out.field("code", code);
+        RemedyFields.write(remedy, out);
         out.endObject();
     }
 }

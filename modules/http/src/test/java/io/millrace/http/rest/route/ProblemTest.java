@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.Failure;
+import io.millrace.client.Subject;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class ProblemTest {
 
     private static String document(Errors code, String message) {
-        var problem = Problem.of(code, Optional.of(message), "topic ordres");
+        var problem = Problem.of(code, Optional.of(message), Subject.topic("ordres"));
         return UTF_8.decode(RestResponse.problem(problem).body()).toString();
     }
 
@@ -37,6 +38,11 @@ final class ProblemTest {
                         "\"next\":\"an administrator grants it with: millrace acl allow bob delete topic ordres\""),
                 document);
         assertFalse(document.contains("; an administrator"), document);
+        var acl = """
+                "missing_permission":{"principal":"User:bob","permission":"allow","operation":"delete",\
+                "resource_type":"topic","resource_name":"ordres"}\
+                """;
+        assertTrue(document.contains(acl), document);
     }
 
     @Test
