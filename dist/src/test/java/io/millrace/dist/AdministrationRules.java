@@ -8,26 +8,12 @@ import java.util.regex.Pattern;
 /// Keeps each administrative operation in the module `client`, where commands and routes share it.
 final class AdministrationRules {
 
-    /// The classes that still send requests with Kafka's Admin client. Remove classes from this list; add none.
+    /// The only classes that send requests with Kafka's Admin client. They try a login, find or probe the nodes
+    /// before there is a connection, or train the start-up cache with the requests of real clients. Add none.
     static final Set<String> ADMIN_USERS = Set.of(
-            "cli/Version",
             "cli/apply/PasswordCheck",
-            "cli/cluster/ClusterBalance",
-            "cli/cluster/NodeUnregistration",
             "cli/command/ConnectionOptions",
             "cli/command/NodeConnections",
-            "cli/group/OffsetBackups",
-            "cli/query/TopicQueries",
-            "cli/query/TransactionQueries",
-            "cli/records/DelayOptions",
-            "cli/records/PlannedTopic",
-            "cli/schema/RegistryOptions",
-            "cli/topic/TopicRecoverPartition",
-            "cli/txn/OpenTransaction",
-            "cli/txn/TxnAbort",
-            "cli/txn/TxnFence",
-            "cli/txn/TxnList",
-            "cli/txn/TxnProducers",
             "node/AotTrainingClient");
 
     private static final Pattern ADMIN_REQUEST =

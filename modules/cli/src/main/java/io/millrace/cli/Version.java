@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
@@ -8,6 +7,8 @@ import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.RequestSender;
+import io.millrace.client.cluster.ClusterBrokers;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.config.ClusterFeatures;
 import io.millrace.json.Json;
@@ -15,7 +16,6 @@ import io.millrace.wire.BuildInfo;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -48,7 +48,7 @@ final class Version extends CliCommand {
         CommandException failure = null;
         ClusterInfo info = null;
         try (var admin = connectionOptions.admin(context())) {
-            info = describeCluster(admin);
+            info = describeCluster(ClusterAdmin.kafka(admin));
         } catch (Exception e) {
             failure = ErrorExplanation.ofCluster(e, connectionOptions, context());
             if (failure.exitCode() == ExitCode.USAGE) throw failure;
@@ -65,19 +65,19 @@ final class Version extends CliCommand {
         return ExitCode.OK;
     }
 
-    private ClusterInfo describeCluster(Admin admin) throws Exception {
-        var cluster = admin.describeCluster();
+    private ClusterInfo describeCluster(RequestSender kafka) throws Exception {
+        var cluster = ClusterBrokers.of(kafka);
         return new ClusterInfo(
-                AdminCommand.await(cluster.clusterId()),
-                AdminCommand.await(cluster.nodes()).size(),
-                ClusterFeatures.describe(ClusterAdmin.kafka(admin)).levels(),
-                registeredNodes(admin));
+                cluster.clusterId(),
+                cluster.brokers().size(),
+                ClusterFeatures.describe(kafka).levels(),
+                registeredNodes(kafka));
     }
 
     /// Empty if the nodes cannot be asked; what is known about the cluster is printed anyway.
-    private List<NodeStatus> registeredNodes(Admin admin) throws InterruptedException {
+    private List<NodeStatus> registeredNodes(RequestSender kafka) throws InterruptedException {
         try {
-            return NodeStatus.all(ClusterAdmin.kafka(admin));
+            return NodeStatus.all(kafka);
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {

@@ -1,8 +1,8 @@
 /// # cli: the `millrace` command line
 ///
-/// Queries and administers a running cluster through the public Producer, Consumer and Admin clients of
-/// kafka-clients, so it works with every broker that speaks Kafka's protocol. Each command is one class: its
-/// options are the fields, and one method does the work.
+/// Queries and administers a running cluster through the module `client`, and produces and consumes with the
+/// clients of kafka-clients, so it works with every broker that speaks Kafka's protocol. Each command is one
+/// class: its options are the fields, and one method does the work.
 ///
 /// - **Responsible for** flags, tables, JSON, exit codes, reading log files ([io.millrace.cli.logs.LogDump],
 ///   [io.millrace.cli.logs.LogVerify]) and the cluster files in a node's data directory

@@ -6,6 +6,8 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -54,6 +56,8 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -110,8 +114,12 @@ import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -139,6 +147,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
 
     public static Call<AlterClientQuotasResponseData> of(AlterClientQuotasRequestData request) {
         return new Call<>(request, 1, AlterClientQuotasResponseData.class);
+    }
+
+    public static Call<AlterPartitionReassignmentsResponseData> of(AlterPartitionReassignmentsRequestData request) {
+        return new Call<>(request, 1, AlterPartitionReassignmentsResponseData.class);
     }
 
     public static Call<AlterShareGroupOffsetsResponseData> of(AlterShareGroupOffsetsRequestData request) {
@@ -235,6 +247,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
 
     public static Call<DescribeShareGroupOffsetsResponseData> of(DescribeShareGroupOffsetsRequestData request) {
         return new Call<>(request, 1, DescribeShareGroupOffsetsResponseData.class);
+    }
+
+    public static Call<DescribeTopicPartitionsResponseData> of(DescribeTopicPartitionsRequestData request) {
+        return new Call<>(request, 0, DescribeTopicPartitionsResponseData.class);
     }
 
     public static Call<DescribeTransactionsResponseData> of(DescribeTransactionsRequestData request) {
@@ -349,7 +365,15 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
         return new Call<>(request, 3, TxnOffsetCommitResponseData.class);
     }
 
+    public static Call<UnregisterBrokerResponseData> of(UnregisterBrokerRequestData request) {
+        return new Call<>(request, 0, UnregisterBrokerResponseData.class);
+    }
+
     public static Call<UpdateFeaturesResponseData> of(UpdateFeaturesRequestData request) {
         return new Call<>(request, 2, UpdateFeaturesResponseData.class);
+    }
+
+    public static Call<WriteTxnMarkersResponseData> of(WriteTxnMarkersRequestData request) {
+        return new Call<>(request, 1, WriteTxnMarkersResponseData.class);
     }
 }

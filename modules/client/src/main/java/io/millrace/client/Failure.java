@@ -16,7 +16,7 @@ public sealed interface Failure {
     /// Whether the same request may succeed later.
     default boolean isTemporary() {
         return switch (this) {
-            case Refused(var code, _, _, _) ->
+            case Refused(var code, var _, var _, var _) ->
                 code.exception() instanceof RetriableException
                         && code != Errors.UNKNOWN_TOPIC_OR_PARTITION
                         && code != Errors.UNKNOWN_TOPIC_ID
@@ -39,7 +39,11 @@ public sealed interface Failure {
     ///
     /// @param reason       without the subject, and without the command that grants `missingRight`
     /// @param missingRight the permission that the user lacks; null if it is unknown, or no command can grant it
-    record Refused(Errors code, Subject subject, String reason, @Nullable MissingRight missingRight) implements Failure {
+    record Refused(
+            Errors code,
+            Subject subject,
+            String reason,
+            @Nullable MissingRight missingRight) implements Failure {
 
         /// A refusal that the client has worded itself.
         public Refused(Errors code, String reason) {

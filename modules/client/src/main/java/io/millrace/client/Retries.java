@@ -30,4 +30,16 @@ public final class Retries {
             Thread.sleep(DELAY);
         }
     }
+
+    /// The same within the timeout of the client. A temporary failure that lasts counts as a missing response.
+    public static <R> R untilAnswered(RequestSender kafka, Attempt<R> attempt)
+            throws IOException, InterruptedException {
+        try {
+            return within(kafka.timeout(), attempt);
+        } catch (ClientException e) {
+            if (e.failure().isTemporary())
+                throw new UnansweredException(e.failure().detail(), e);
+            throw e;
+        }
+    }
 }

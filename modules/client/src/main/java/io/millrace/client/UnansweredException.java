@@ -10,4 +10,8 @@ public final class UnansweredException extends IOException {
     public UnansweredException(String message) {
         super(message);
     }
+
+    UnansweredException(String message, ClientException cause) {
+        super(message, cause);
+    }
 }

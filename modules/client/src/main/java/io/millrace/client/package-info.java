@@ -17,6 +17,7 @@
 /// - `offset`: positions in a topic, the plan of an offset reset, and lag
 /// - `group`: members, descriptions and offsets of groups
 /// - `share`: receiving and acknowledging messages of share groups
+/// - `txn`: transactions, and the producers that partitions know
 /// - `cluster`: nodes, and what is wrong with a cluster
 /// - `queue`, `link`, `storage`: the operations on queues, links and the object store
 /// - `activity`, `why`: who the clients are, and why a group is behind or a topic not writable

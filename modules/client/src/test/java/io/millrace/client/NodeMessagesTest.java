@@ -38,8 +38,8 @@ class NodeMessagesTest {
     void theMessageOfAReleasedNodeIsRead() {
         assertEquals(
                 new MissingRight("User:o'neil b", Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, "a b"),
-                refusal(
-                                "no; an administrator grants it with: millrace acl allow 'o'\\''neil b' describe-configs topic 'a b'")
+                refusal("no; an administrator grants it with: "
+                                + "millrace acl allow 'o'\\''neil b' describe-configs topic 'a b'")
                         .missingRight());
     }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -39,9 +43,9 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AdministrationScenario {
 
-    /// Each operation has four lines: what exists before, the command, the request (`-` if there is no route), and the
-    /// permissions. `@` stands for a new name. A redrive reports a topic that refuses it for each dead letter, and
-    /// goes on with the others, so its row lacks the permission to write.
+    /// Each operation has four lines: what exists before, the command, the request (`-` if there is no route), and
+    /// the permissions. `@` stands for a new name. A redrive reports a topic that refuses it for each dead letter,
+    /// and goes on with the others, so its row lacks the permission to write.
     private static final String OPERATIONS = """
         nothing
         topic create @ --partitions 2 --config retention.ms=5000000
@@ -284,6 +288,67 @@ class AdministrationScenario {
                 .exits(0);
         LinkOperator.assertShows(described.out(), "controller  unknown", "survives    unknown");
         assertFalse(described.err().contains("there is no controller"), described.err());
+    }
+
+    @Test
+    void theMissingPermissionOfARefusalCanBeGranted() {
+        var applicant = broker.createUser("applicant");
+        broker.run("topic create wanted");
+        var refusal = applicant.send("GET", "topics/wanted", "");
+        assertEquals(403, refusal.status());
+
+        broker.api.expect(
+                201, "POST", "acls", refusal.json().path("missing_permission").toString());
+
+        applicant.expect(200, "GET", "topics/wanted", "");
+    }
+
+    @Test
+    void theCommandAndTheRouteListTheSameTransactions() throws Exception {
+        broker.run("topic create ledger");
+        try (var producer = broker.producer("", "transactional.id=clerk")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            var _ = producer.send(new ProducerRecord<>("ledger", "entry")).get();
+
+            var listed = command("txn list --id clerk").at("/transactions/0");
+            var described = command("txn describe clerk");
+            var routed = broker.api
+                    .get("transactions")
+                    .path("transactions")
+                    .valueStream()
+                    .filter(each -> each.path("transactional_id").asText().equals("clerk"))
+                    .findFirst()
+                    .orElseThrow();
+
+            assertEquals("clerk ongoing", fields(routed, "transactional_id", "state"));
+            var expected = fields(routed, "transactional_id", "state", "producer_id", "coordinator");
+            assertEquals(expected, fields(listed, "id", "state", "producer", "coordinator"));
+            assertEquals(expected, fields(described, "id", "state", "producer", "coordinator"));
+            assertEquals(routed.path("timeout_ms"), described.path("timeoutMs"));
+            assertEquals(routed.at("/partitions/ledger/0"), described.at("/partitions/0/partition"));
+            producer.abortTransaction();
+        }
+    }
+
+    @Test
+    void theCommandAndTheRouteAgreeOnTheQuorumAndOnTopics() throws IOException {
+        assertEquals(
+                fields(broker.api.get("quorum").at("/replicas/0"), "node", "lag"),
+                fields(command("cluster quorum").at("/nodes/0"), "id", "behind"));
+        var created = command("topic create compared --partitions 3");
+        assertEquals(
+                fields(broker.api.get("topics/compared"), "topic", "num_partitions"),
+                fields(created, "name", "partitions"));
+    }
+
+    private JsonNode command(String line) throws IOException {
+        return new ObjectMapper().readTree(broker.run(line + " --json"));
+    }
+
+    /// The values of these fields, which must exist.
+    private static String fields(JsonNode object, String... names) {
+        return Stream.of(names).map(name -> object.required(name).asText()).collect(Collectors.joining(" "));
     }
 
     @Test

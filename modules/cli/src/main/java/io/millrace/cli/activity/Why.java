@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.ClientException;
-import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.queue.GroupListing;
 import io.millrace.client.topic.TopicMetadata;
@@ -60,8 +59,7 @@ public final class Why extends AdminCommand {
         try {
             return List.of(Inquiry.ofGroup(kafka, name));
         } catch (ClientException e) {
-            boolean isUnknown =
-                    e.failure() instanceof Failure.Refused(var code, _, _, _) && code == Errors.GROUP_ID_NOT_FOUND;
+            boolean isUnknown = e.is(Errors.GROUP_ID_NOT_FOUND);
             if (!isUnknown && !e.isMissingRight()) throw e;
             if (isUnknown && ofTopic != Errors.TOPIC_AUTHORIZATION_FAILED)
                 throw CommandException.notFound(

@@ -4,15 +4,16 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.BalanceQuery;
+import io.millrace.client.Retries;
+import io.millrace.client.cluster.ControllerRequests;
+import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.json.Json;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.ArgGroup;
@@ -52,12 +53,12 @@ final class ClusterBalance extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
+        var kafka = kafka();
         if (action.on || action.off)
-            new ChangeSettings(ConfigResource.Type.BROKER, "", Map.of(SETTING, Boolean.toString(action.on)))
-                    .run(kafka());
-        var plan = BalanceQuery.plan(kafka(), new PlanRequest.Balance());
-        if (action.now && !plan.moves().isEmpty()) start(admin(), plan);
-        int moving = await(admin().listPartitionReassignments().reassignments()).size();
+            new ChangeSettings(ConfigResource.Type.BROKER, "", Map.of(SETTING, Boolean.toString(action.on))).run(kafka);
+        var plan = BalanceQuery.plan(kafka, new PlanRequest.Balance());
+        if (action.now && !plan.moves().isEmpty()) start(plan);
+        int moving = Retries.untilAnswered(kafka, () -> ReplicaMove.all(kafka)).size();
         // the node that responded may not know the new setting yet
         boolean isOn = (action.off || action.on) ? action.on : plan.isOn();
         if (json) print(toJson(plan, isOn, moving));
@@ -66,13 +67,11 @@ final class ClusterBalance extends AdminCommand {
     }
 
     /// A partition may move more than once in a plan: only the last replicas count.
-    private static void start(Admin admin, BalancePlan plan) throws Exception {
-        var targets = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+    private void start(BalancePlan plan) throws Exception {
+        var targets = new HashMap<TopicPartition, List<Integer>>();
         for (var move : plan.moves())
-            targets.put(
-                    new TopicPartition(move.topic(), move.partition().index()),
-                    Optional.of(new NewPartitionReassignment(move.to())));
-        await(admin.alterPartitionReassignments(targets).all());
+            targets.put(new TopicPartition(move.topic(), move.partition().index()), move.to());
+        ControllerRequests.reassign(kafka(), targets, true);
     }
 
     private void print(BalancePlan plan, boolean isOn, int moving) {

@@ -37,7 +37,9 @@ final class ClusterQuorum extends AdminCommand {
         var quorum = ClusterState.awaitQuorumIfAllowed(kafka(), connectionOptions.timeout())
                 .orElseThrow(() -> CommandException.failed(
                         "the metadata quorum has no leader: more than half of its voters must be up", HINT));
-        var rows = QuorumReplica.of(quorum).stream().sorted(Comparator.comparingInt(QuorumReplica::node)).toList();
+        var rows = QuorumReplica.of(quorum).stream()
+                .sorted(Comparator.comparingInt(QuorumReplica::node))
+                .toList();
         if (json) {
             print(Json.object(
                     "leader", quorum.leaderId(),

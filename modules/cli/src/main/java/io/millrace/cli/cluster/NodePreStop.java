@@ -115,7 +115,7 @@ final class NodePreStop extends AdminCommand {
         var emptying = new NodeEmptying(this, node, EmptyNode.ANY_NODE_OR_NONE);
         awaitPossible(emptying);
         emptying.run();
-        NodeUnregistration.remove(this, admin(), node);
+        NodeUnregistration.remove(this, node);
         markRemoved();
         if (json) print(Json.object("pod", podName(), "removed", id));
         else out().println("removed node " + id);
@@ -138,8 +138,8 @@ final class NodePreStop extends AdminCommand {
         }
     }
 
-    /// The next pod with this volume can delete the data then, and join as a new node. The process of the node ends
-    /// about now, and this one with it, so this comes first.
+    /// The next pod with this volume can delete the data then, and join as a new node. The process of the node
+    /// ends about now, and this one with it, so this comes first.
     private void markRemoved() throws IOException {
         Files.writeString(data.resolve(REMOVED_FILE), "this node was removed from its cluster\n");
     }

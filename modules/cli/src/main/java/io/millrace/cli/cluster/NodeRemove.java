@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.BalanceQuery;
+import io.millrace.client.ClientException;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.topic.TopicMetadata;
@@ -11,7 +12,7 @@ import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,9 +68,9 @@ final class NodeRemove extends AdminCommand {
                 context(), "Remove node %d? It cannot rejoin with its current data.".formatted(id));
         if (!isStopped) emptying.run();
         try {
-            NodeUnregistration.remove(this, admin(), node);
-        } catch (InvalidRequestException refusal) {
-            if (isStopped && emptying.canMoveReplicas()) {
+            NodeUnregistration.remove(this, node);
+        } catch (ClientException refusal) {
+            if (refusal.is(Errors.INVALID_REQUEST) && isStopped && emptying.canMoveReplicas()) {
                 var plan = emptying.plan();
                 if (!plan.obstacles().isEmpty()) emptying.startPossibleMoves(plan);
             }

@@ -67,7 +67,7 @@ final class NodeReplace extends AdminCommand {
             emptying.requirePossible(plan);
         }
         emptying.run();
-        NodeUnregistration.remove(this, admin(), node);
+        NodeUnregistration.remove(this, node);
         if (json) print(Json.object("removed", old, "replacedBy", successor));
         else out().println("replaced node %d by node %d".formatted(old, successor));
         return ExitCode.OK;

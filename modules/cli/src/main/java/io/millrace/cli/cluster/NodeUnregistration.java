@@ -1,16 +1,15 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.ClientException;
+import io.millrace.client.cluster.ControllerRequests;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Removes a node that has no replicas, or has stopped, from the cluster.
 final class NodeUnregistration {
@@ -24,26 +23,32 @@ final class NodeUnregistration {
     /// After this many failed attempts, the reason is printed. A change of the voters usually needs fewer.
     private static final int REPORTED_ATTEMPT = 4;
 
-    private NodeUnregistration() {}
-
-    static void remove(AdminCommand command, Admin admin, NodeStatus node) throws Exception {
-        remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()), command::note, RETRY_INTERVAL);
+    /// Sends one UnregisterBroker request, and throws the error of its response.
+    @FunctionalInterface
+    interface Request {
+        void send() throws IOException, InterruptedException;
     }
 
-    /// @param request  sends one UnregisterBroker request, and throws the error of its response
+    private NodeUnregistration() {}
+
+    static void remove(AdminCommand command, NodeStatus node) throws Exception {
+        var kafka = command.kafka();
+        remove(node, () -> ControllerRequests.unregister(kafka, node.id()), command::note, RETRY_INTERVAL);
+    }
+
     /// @param progress receives a line for the user
-    static void remove(NodeStatus node, Callable<?> request, Consumer<String> progress, Duration retryInterval)
+    static void remove(NodeStatus node, Request request, Consumer<String> progress, Duration retryInterval)
             throws Exception {
         boolean isStopped = node.state() == NodeState.FENCED;
         long deadlineNs = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
         for (int attempt = 1; ; attempt++) {
             try {
-                request.call();
+                request.send();
                 return;
-            } catch (BrokerIdNotRegisteredException _) {
-                return; // the response to an earlier attempt was lost
-            } catch (InvalidRequestException | NotControllerException e) {
-                if (isStopped || System.nanoTime() - deadlineNs > 0) throw e;
+            } catch (ClientException e) {
+                if (e.is(Errors.BROKER_ID_NOT_REGISTERED)) return; // the response to an earlier attempt was lost
+                boolean isHandover = e.is(Errors.INVALID_REQUEST) || e.is(Errors.NOT_CONTROLLER);
+                if (!isHandover || isStopped || System.nanoTime() - deadlineNs > 0) throw e;
                 if (attempt == REPORTED_ATTEMPT) progress.accept("waiting: " + e.getMessage());
             }
             LockSupport.parkNanos(retryInterval.toNanos());

@@ -42,7 +42,8 @@ public abstract class AdminCommand extends CliCommand {
         return ClusterAdmin.kafka(admin());
     }
 
-    /// Kafka's Admin client, during [#execute]. Only for what the module `client` cannot do.
+    /// Kafka's Admin client, during [#execute]. It has the settings for other connections; requests go
+    /// through [#kafka].
     public final Admin admin() {
         return Objects.requireNonNull(openAdmin);
     }

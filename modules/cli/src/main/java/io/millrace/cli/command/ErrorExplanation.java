@@ -53,8 +53,10 @@ public final class ErrorExplanation {
         return switch (thrown) {
             case CommandException failure -> failure;
             case ClientException e
-            when e.failure() instanceof Failure.Refused refused && refused.code().exception() instanceof AuthorizationException ->
-                CommandException.failed("not allowed: " + messageOf(e), rights.hint(refused, connectionOptions.user()), e);
+            when e.failure() instanceof Failure.Refused refused
+                    && refused.code().exception() instanceof AuthorizationException ->
+                CommandException.failed(
+                        "not allowed: " + messageOf(e), rights.hint(refused, connectionOptions.user()), e);
             case ClientException e
             when e.failure() instanceof Failure.Refused refused && refused.code() != Errors.UNKNOWN_TOPIC_ID ->
                 ofCluster(refused.code().exception(refused.detail()), rights, connectionOptions, context);

@@ -33,7 +33,8 @@ public record MissingRights(Operation operation, String topic) {
             case GROUP_AUTHORIZATION_FAILED -> right(user, ResourceType.GROUP, subject, "GROUP");
             case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> right(user, ResourceType.TRANSACTIONAL_ID, subject, "ID");
             // a producer first asks for its id, which needs the right to write to any topic
-            case CLUSTER_AUTHORIZATION_FAILED -> operation == Operation.WRITE ? right(user, ResourceType.TOPIC, subject, topic) : null;
+            case CLUSTER_AUTHORIZATION_FAILED ->
+                operation == Operation.WRITE ? right(user, ResourceType.TOPIC, subject, topic) : null;
             default -> null;
         };
         if (right == null || right.command().isEmpty()) return null;
@@ -45,7 +46,8 @@ public record MissingRights(Operation operation, String topic) {
     @Nullable
     String hint(AuthorizationException refusal, String user) {
         var subject = switch (refusal) {
-            case TopicAuthorizationException e -> e.unauthorizedTopics().stream().findFirst().map(Subject::topic).orElse(Subject.NONE);
+            case TopicAuthorizationException e ->
+                e.unauthorizedTopics().stream().findFirst().map(Subject::topic).orElse(Subject.NONE);
             case GroupAuthorizationException e when e.groupId() != null -> Subject.group(e.groupId());
             default -> Subject.NONE;
         };
@@ -54,6 +56,7 @@ public record MissingRights(Operation operation, String topic) {
     }
 
     private MissingRight right(String user, ResourceType type, Subject subject, String defaultName) {
-        return new MissingRight("User:" + user, operation, type, subject.name(type).orElse(defaultName));
+        return new MissingRight(
+                "User:" + user, operation, type, subject.name(type).orElse(defaultName));
     }
 }

@@ -18,6 +18,7 @@ import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.SendBuilder;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -54,8 +55,8 @@ final class NodeConnection implements AutoCloseable {
                 maxBytes, NO_IDLE_TIMEOUT, metrics, Time.SYSTEM, CONNECTION, Map.of(), false, channels, logContext);
     }
 
-    /// Connects, and learns the node's versions. The request names the same software as the Admin client, so that the
-    /// node lists both as one client.
+    /// Connects, and learns the node's versions. The request names the same software as the Admin client, so that
+    /// the node lists both as one client.
     static NodeConnection open(AdminClientConfig config, InetSocketAddress address, int maxBytes, Duration timeout)
             throws IOException {
         var connection = new NodeConnection(config, address, maxBytes);
@@ -64,6 +65,9 @@ final class NodeConnection implements AutoCloseable {
             int timeoutMs = Math.clamp(timeout.toMillis(), 1, CONNECT_TIMEOUT_MS);
             var response =
                     (ApiVersionsResponse) connection.send(ApiKeys.API_VERSIONS, API_VERSIONS, greeting, timeoutMs);
+            // a node that lacks this version of the request lists its versions only when it is asked in version 0
+            if (response.data().errorCode() == Errors.UNSUPPORTED_VERSION.code())
+                response = (ApiVersionsResponse) connection.send(ApiKeys.API_VERSIONS, (short) 0, greeting, timeoutMs);
             for (var api : response.data().apiKeys()) connection.maxVersions.put(api.apiKey(), api.maxVersion());
             return connection;
         } catch (IOException | RuntimeException e) {

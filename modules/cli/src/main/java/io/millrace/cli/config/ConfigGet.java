@@ -28,7 +28,7 @@ final class ConfigGet extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var resource = target.resolve(admin());
+        var resource = target.resolve(kafka());
         var entry = Setting.require(kafka(), resource).stream()
                 .filter(candidate -> candidate.name().equals(key))
                 .findFirst()

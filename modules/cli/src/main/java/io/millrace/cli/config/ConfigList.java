@@ -30,7 +30,7 @@ final class ConfigList extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var resource = target.resolve(admin());
+        var resource = target.resolve(kafka());
         var entries = Setting.require(kafka(), resource).stream()
                 .filter(entry -> all || !entry.source().equals("default"))
                 .toList();

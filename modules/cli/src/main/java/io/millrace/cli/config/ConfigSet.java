@@ -43,7 +43,7 @@ final class ConfigSet extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var resource = target.resolve(admin());
+        var resource = target.resolve(kafka());
         if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), settings)), confirmation))
             return ExitCode.OK;
         if (json) {
@@ -53,7 +53,7 @@ final class ConfigSet extends AdminCommand {
         }
         var minInSync = settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS);
         if (minInSync != null && resource.type() == ConfigResource.Type.TOPIC) {
-            MinInSyncReplicasWarning.warning(admin(), resource.name(), minInSync)
+            MinInSyncReplicasWarning.warning(kafka(), resource.name(), minInSync)
                     .ifPresent(this::note);
         }
         var deadLetters = settings.get(DeadLetterSettings.TOPIC.name());

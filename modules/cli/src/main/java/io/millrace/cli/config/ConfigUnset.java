@@ -40,7 +40,7 @@ final class ConfigUnset extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var resource = target.resolve(admin());
+        var resource = target.resolve(kafka());
         ConfigTarget.requireKnown(kafka(), resource, keys);
         if (!dryRun.run(this, Plan.of(ChangeSettings.reset(resource.type(), resource.name(), keys)), confirmation))
             return ExitCode.OK;

@@ -19,7 +19,7 @@ abstract class DlqCommand extends AdminCommand {
         if (TopicMetadata.find(kafka(), topic, false).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
             throw TopicQueries.notFound(
                     topic,
-                    TopicQueries.topicNames(admin()),
+                    TopicQueries.topicNames(kafka()),
                     "that of a share group is created with its first dead letter; list them with: millrace dlq list");
         var limits = new DeadLetterScan.Limits(UNLIMITED, connectionOptions.timeout());
         return new DeadLetterScan(kafka(), TopicMetadata.require(kafka(), topic), limits);

@@ -56,7 +56,7 @@ final class GroupDelete extends AdminCommand {
                 var plan = Plan.of(new DeleteGroup(name));
                 plan.check(kafka());
                 var offsets = GroupOffsets.read(kafka(), name);
-                OffsetBackups.saveThenRun(admin(), this, offsets, offsets.deletions(_ -> true), plan);
+                OffsetBackups.saveThenRun(this, offsets, offsets.deletions(_ -> true), plan);
                 deleted.add(name);
             } catch (ClientException | CommandException e) {
                 if (firstFailure == null)

@@ -54,7 +54,7 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
                 deletions.stream().map(OffsetMove::partition).toList());
         confirmation.require(
                 context(), "Delete the committed offsets of group %s in %s?".formatted(group, deletedFrom));
-        var backup = OffsetBackups.saveThenRun(admin(), this, offsets, deletions, plan);
+        var backup = OffsetBackups.saveThenRun(this, offsets, deletions, plan);
         if (json) {
             print(Json.object(
                     "group", group,

@@ -108,7 +108,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
     @Override
     void executeOnGroup() throws Exception {
         var existingType = typeWithoutMembers();
-        var backups = OffsetBackups.of(admin(), context(), group);
+        var backups = OffsetBackups.of(kafka(), context(), group);
         var saved = savedOffsets(backups);
         var target = resetTarget(saved);
         // A group that does not exist yet becomes a share group if the saved offsets are from a share group.
@@ -124,12 +124,12 @@ final class GroupResetOffsets extends SingleGroupCommand {
         var plan = offsets.plan(moves);
         if (!execute && !dryRun.isSet()) noteCosts(plan);
         else if (!dryRun.check(this, plan)) return;
-        var backup = execute ? OffsetBackups.saveThenRun(admin(), this, offsets, moves, plan) : null;
+        var backup = execute ? OffsetBackups.saveThenRun(this, offsets, moves, plan) : null;
         printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup, plan);
     }
 
-    /// The type of the group; empty if it does not exist. Fails if it has members: they keep their positions, and would
-    /// overwrite the new offsets with their next commit.
+    /// The type of the group; empty if it does not exist. Fails if it has members: they keep their positions, and
+    /// would overwrite the new offsets with their next commit.
     private Optional<GroupType> typeWithoutMembers() throws Exception {
         try {
             var description = GroupDescription.of(kafka(), group);
@@ -174,7 +174,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
                         .values()) for (int index : led) chosen.add(new TopicPartition(topic.getKey(), index));
         }
         for (var topic : topics)
-            chosen.addAll(TopicQueries.partitions(TopicQueries.describe(admin(), topic), selection.partitions()));
+            chosen.addAll(TopicQueries.partitions(TopicQueries.describe(kafka(), topic), selection.partitions()));
         if (target instanceof ResetTarget.Restore) chosen.retainAll(known);
         if (chosen.isEmpty()) {
             throw new CommandException(

@@ -6,6 +6,8 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.StateNames;
 import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.cluster.ClusterBrokers;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.OffsetMove;
 import io.millrace.client.plan.Plan;
@@ -22,7 +24,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,7 @@ final class OffsetBackups {
     }
 
     /// Runs the checked plan that makes `moves`. Returns the file with the previous offsets; null if none changes.
-    static @Nullable String saveThenRun(
-            Admin admin, AdminCommand command, GroupOffsets offsets, List<OffsetMove> moves, Plan plan)
+    static @Nullable String saveThenRun(AdminCommand command, GroupOffsets offsets, List<OffsetMove> moves, Plan plan)
             throws Exception {
         var changes = moves.stream().filter(move -> !move.isNoOp()).toList();
         if (changes.isEmpty()) {
@@ -65,14 +65,13 @@ final class OffsetBackups {
             return null;
         }
         var type = offsets.isShared() ? GroupType.SHARE : GroupType.CLASSIC;
-        return of(admin, command.context(), offsets.group())
+        return of(command.kafka(), command.context(), offsets.group())
                 .saveThenApply(type, changes, () -> plan.runChecked(command.kafka()))
                 .toString();
     }
 
-    static OffsetBackups of(Admin admin, CommandContext context, String group) throws Exception {
-        return new OffsetBackups(
-                context, AdminCommand.await(admin.describeCluster().clusterId()), group);
+    static OffsetBackups of(RequestSender kafka, CommandContext context, String group) throws Exception {
+        return new OffsetBackups(context, ClusterBrokers.of(kafka).clusterId(), group);
     }
 
     /// Below the user's state directory, as the XDG base directory specification defines it.

@@ -1,6 +1,5 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
@@ -10,7 +9,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -38,9 +36,9 @@ public final class ConfigTarget {
 
     /// The selected resource. Fails if the topic or broker does not exist; groups and client metrics are not
     /// checked.
-    public ConfigResource resolve(Admin admin) throws Exception {
+    public ConfigResource resolve(RequestSender kafka) throws Exception {
         if (topic != null) {
-            TopicQueries.describe(admin, topic);
+            TopicQueries.describe(kafka, topic);
             return new ConfigResource(ConfigResource.Type.TOPIC, topic);
         }
         if (group != null) return new ConfigResource(ConfigResource.Type.GROUP, group);
@@ -48,7 +46,7 @@ public final class ConfigTarget {
         var id = String.valueOf(broker);
         if (id.equals(ALL_BROKERS)) return new ConfigResource(ConfigResource.Type.BROKER, "");
         // A request for an unknown broker would run into the timeout.
-        var ids = NodeRequests.unfencedWithControllers(ClusterAdmin.kafka(admin)).stream()
+        var ids = NodeRequests.unfencedWithControllers(kafka).stream()
                 .map(String::valueOf)
                 .toList();
         if (!ids.contains(id)) {

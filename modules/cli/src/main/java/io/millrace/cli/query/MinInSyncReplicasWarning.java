@@ -1,12 +1,12 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
+import io.millrace.client.topic.TopicMetadata;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 
 /// Warns if `min.insync.replicas` of a topic is larger than its number of replicas. Brokers accept such a setting,
@@ -21,13 +21,14 @@ public final class MinInSyncReplicasWarning {
     /// command itself has succeeded already.
     ///
     /// @param newValue the value that the user has just set; null to read it from the cluster
-    public static Optional<String> warning(Admin admin, TopicDescription topic, @Nullable String newValue) {
-        return emptyOnFailure(() -> check(admin, topic, newValue));
+    public static Optional<String> warning(
+            RequestSender kafka, MetadataResponseTopic topic, @Nullable String newValue) {
+        return emptyOnFailure(() -> check(kafka, topic, newValue));
     }
 
     /// The warning for the topic of this name, after its setting was changed to `newValue`.
-    public static Optional<String> warning(Admin admin, String topic, String newValue) {
-        return emptyOnFailure(() -> check(admin, TopicQueries.describe(admin, topic), newValue));
+    public static Optional<String> warning(RequestSender kafka, String topic, String newValue) {
+        return emptyOnFailure(() -> check(kafka, TopicQueries.describe(kafka, topic), newValue));
     }
 
     private static Optional<String> emptyOnFailure(Callable<Optional<String>> check) {
@@ -42,16 +43,16 @@ public final class MinInSyncReplicasWarning {
         }
     }
 
-    private static Optional<String> check(Admin admin, TopicDescription topic, @Nullable String newValue)
+    private static Optional<String> check(RequestSender kafka, MetadataResponseTopic topic, @Nullable String newValue)
             throws Exception {
-        int replicas = TopicQueries.replicationFactor(topic);
-        var value = newValue != null ? Optional.of(newValue.strip()) : configuredValue(admin, topic.name());
+        int replicas = TopicMetadata.replicationFactor(topic);
+        var value = newValue != null ? Optional.of(newValue.strip()) : configuredValue(kafka, topic.name());
         return value.filter(minimum -> Integer.parseInt(minimum) > replicas)
                 .map(minimum -> warning(topic.name(), minimum, replicas));
     }
 
-    private static Optional<String> configuredValue(Admin admin, String topic) throws Exception {
-        return Setting.ofTopic(ClusterAdmin.kafka(admin), topic)
+    private static Optional<String> configuredValue(RequestSender kafka, String topic) throws Exception {
+        return Setting.ofTopic(kafka, topic)
                 .map(settings -> Setting.values(settings).get(MIN_INSYNC_REPLICAS));
     }
 

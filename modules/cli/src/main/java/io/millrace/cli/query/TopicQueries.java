@@ -1,28 +1,26 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.client.RequestSender;
 import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.SpellingSuggestion;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Queries about topics and their partitions, and how partitions are printed.
@@ -31,32 +29,26 @@ public final class TopicQueries {
     private TopicQueries() {}
 
     /// Describes those of the topics that exist, ordered by name.
-    public static List<TopicDescription> describeExisting(Admin admin, Collection<String> names) throws Exception {
-        var found = new ArrayList<TopicDescription>();
-        for (var response : admin.describeTopics(names).topicNameValues().entrySet()) {
-            try {
-                found.add(AdminCommand.await(response.getValue()));
-            } catch (TopicAuthorizationException _) {
-                // the Admin client does not name the topic
-                throw new TopicAuthorizationException(Set.of(response.getKey()));
-            } catch (UnknownTopicOrPartitionException _) {
-                // Does not exist: left out of the result.
+    public static List<MetadataResponseTopic> describeExisting(RequestSender kafka, Collection<String> names)
+            throws Exception {
+        if (names.contains(""))
+            throw new InvalidTopicException("The given topic name '' cannot be represented in a request.");
+        var found = new ArrayList<MetadataResponseTopic>();
+        for (var topic : TopicMetadata.findAll(kafka, names)) {
+            switch (Errors.forCode(topic.errorCode())) {
+                case NONE -> found.add(topic);
+                case UNKNOWN_TOPIC_OR_PARTITION -> {}
+                case TOPIC_AUTHORIZATION_FAILED -> throw new TopicAuthorizationException(Set.of(topic.name()));
+                default -> throw Errors.forCode(topic.errorCode()).exception();
             }
         }
-        found.sort(Comparator.comparing(TopicDescription::name));
         return found;
     }
 
-    /// Describes all topics, internal ones included.
-    public static List<TopicDescription> describeAll(Admin admin) throws Exception {
-        var listed = admin.listTopics(new ListTopicsOptions().listInternal(true));
-        return describeExisting(admin, AdminCommand.await(listed.names()));
-    }
-
     /// Describes one topic; fails with a hint if it does not exist.
-    public static TopicDescription describe(Admin admin, String name) throws Exception {
-        var found = describeExisting(admin, List.of(name));
-        if (found.isEmpty()) throw notFound(name, topicNames(admin));
+    public static MetadataResponseTopic describe(RequestSender kafka, String name) throws Exception {
+        var found = describeExisting(kafka, List.of(name));
+        if (found.isEmpty()) throw notFound(name, topicNames(kafka));
         return found.getFirst();
     }
 
@@ -83,14 +75,14 @@ public final class TopicQueries {
     }
 
     /// The partitions of `topic` with the numbers `selected`, in order; all partitions if it is empty.
-    public static Set<TopicPartition> partitions(TopicDescription topic, Set<Integer> selected)
+    public static Set<TopicPartition> partitions(MetadataResponseTopic topic, Set<Integer> selected)
             throws CommandException {
         int count = topic.partitions().size();
         for (int partition : selected) {
             if (partition < 0 || partition >= count) throw partitionNotFound(topic.name(), partition, count);
         }
         return topic.partitions().stream()
-                .map(TopicPartitionInfo::partition)
+                .map(MetadataResponsePartition::partitionIndex)
                 .filter(partition -> selected.isEmpty() || selected.contains(partition))
                 .map(partition -> new TopicPartition(topic.name(), partition))
                 .collect(Collectors.toCollection(() -> new TreeSet<>(PartitionOffsets.ORDER)));
@@ -107,23 +99,12 @@ public final class TopicQueries {
                 "see them with: millrace topic describe " + name);
     }
 
-    public static Collection<String> topicNames(Admin admin) throws Exception {
-        return AdminCommand.await(admin.listTopics().names());
-    }
-
-    /// The replication factor: the number of replicas of the first partition.
-    public static int replicationFactor(TopicDescription topic) {
-        return topic.partitions().isEmpty()
-                ? 0
-                : topic.partitions().getFirst().replicas().size();
-    }
-
-    public static boolean hasLeader(TopicPartitionInfo partition) {
-        return partition.leader() != null && !partition.leader().isEmpty();
-    }
-
-    public static List<Integer> nodeIds(Collection<Node> nodes) {
-        return nodes.stream().map(Node::id).toList();
+    /// The names of all topics but the internal topics.
+    public static Collection<String> topicNames(RequestSender kafka) throws Exception {
+        return TopicMetadata.all(kafka).stream()
+                .filter(topic -> !topic.isInternal())
+                .map(MetadataResponseTopic::name)
+                .toList();
     }
 
     /// Formats numbers as `1,2,3`; `-` if there are none.

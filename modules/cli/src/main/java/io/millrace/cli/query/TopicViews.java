@@ -1,9 +1,8 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
+import io.millrace.client.RequestSender;
 import io.millrace.client.topic.ViewDefinition;
-import org.apache.kafka.clients.admin.Admin;
 
 /// Explains why a command does not work on a view.
 public final class TopicViews {
@@ -13,8 +12,9 @@ public final class TopicViews {
     /// The error of a command that views refuse, and internal topics too.
     ///
     /// @param next what to do instead, with `%s` for the source of the view
-    public static CommandException refusal(Admin admin, String name, String next, Exception refused) throws Exception {
-        var view = ViewDefinition.find(ClusterAdmin.kafka(admin), name);
+    public static CommandException refusal(RequestSender kafka, String name, String next, Exception refused)
+            throws Exception {
+        var view = ViewDefinition.find(kafka, name);
         return view == null
                 ? CommandException.failed("not possible for internal topic " + name, null, refused)
                 : CommandException.failed(

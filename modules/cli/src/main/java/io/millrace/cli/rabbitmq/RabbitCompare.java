@@ -99,8 +99,8 @@ final class RabbitCompare extends AdminCommand {
     public int execute() throws Exception {
         long nowMs = System.currentTimeMillis();
         var window = new Window(last == null ? 0 : nowMs - last.toMillis(), nowMs - margin.toMillis());
-        var expectedPartitions = TopicQueries.partitions(TopicQueries.describe(admin(), expected), Set.of());
-        var actualPartitions = TopicQueries.partitions(TopicQueries.describe(admin(), actual), Set.of());
+        var expectedPartitions = TopicQueries.partitions(TopicQueries.describe(kafka(), expected), Set.of());
+        var actualPartitions = TopicQueries.partitions(TopicQueries.describe(kafka(), actual), Set.of());
         try (var comparison = new Comparison(Comparison.MAX_IDENTITIES);
                 var consumer = openConsumer()) {
             consumer.assign(expectedPartitions);

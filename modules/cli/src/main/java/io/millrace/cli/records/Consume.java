@@ -227,14 +227,14 @@ public final class Consume extends CliCommand {
             properties.put("share.acquire.mode", "record_limit");
         }
         try (var admin = connectionOptions.admin(context())) {
-            var partitions = TopicQueries.partitions(TopicQueries.describe(admin, topic), Set.of());
+            var kafka = ClusterAdmin.kafka(admin);
+            var partitions = TopicQueries.partitions(TopicQueries.describe(kafka, topic), Set.of());
             var consumer =
                     new KafkaShareConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
             var stop = new StopRequest(consumer::wakeup);
             try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
                     consumer;
                     var decoder = createDecoder(printer.format())) {
-                var kafka = ClusterAdmin.kafka(admin);
                 var earlier = EarlierRecords.of(kafka, name, topic, partitions, this::noteWithCommand);
                 var loop = new ShareConsumeLoop(consumer, printer, max, stop, decoder, this::note);
                 if (follow) loop.follow(topic, earlier);
@@ -379,7 +379,8 @@ public final class Consume extends CliCommand {
         };
     }
 
-    /// Null if records are printed as they are. Programs rely on the shape of JSON lines, so unions stay unnamed there.
+    /// Null if records are printed as they are. Programs rely on the shape of JSON lines, so unions stay unnamed
+    /// there.
     private @Nullable RecordDecoding createDecoder(Format chosen) throws Exception {
         var decodings = new EnumMap<RecordPart, Decoding>(RecordPart.class);
         if (decode)

@@ -1,8 +1,10 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
@@ -10,10 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
@@ -61,19 +60,18 @@ public final class DelayOptions {
     /// Fails if the topic would deliver the records at once.
     ///
     /// @param note gets a warning if the user may only write to the topic, and not read its settings
-    public static void requireDelays(Admin admin, String topic, Consumer<String> note) throws Exception {
+    public static void requireDelays(RequestSender kafka, String topic, Consumer<String> note) throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        Config config;
+        List<Setting> settings;
         try {
-            config = AdminCommand.await(admin.describeConfigs(List.of(resource)).all())
-                    .get(resource);
-        } catch (TopicAuthorizationException _) {
+            settings = Setting.require(kafka, resource);
+        } catch (ClientException e) {
+            if (!e.isMissingRight()) throw e;
             note.accept("you may not read the settings of topic %s: if it has %s=off, consumers get this at once"
                     .formatted(topic, TopicSettings.DELIVERY_DELAY.name()));
             return;
         }
-        var setting = config == null ? null : config.get(TopicSettings.DELIVERY_DELAY.name());
-        if (setting != null && "on".equals(setting.value())) return;
+        if (Setting.valueIn(settings, TopicSettings.DELIVERY_DELAY).equals("on")) return;
         throw CommandException.failed(
                 "topic " + topic + " does not delay records",
                 "millrace topic alter " + topic + " --config " + TopicSettings.DELIVERY_DELAY.name() + "=on");

@@ -1,41 +1,33 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.RequestSender;
+import io.millrace.client.topic.TopicDefaults;
 import io.millrace.config.TopicSettings;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /// A missing topic as the cluster would create it at its first use.
-record PlannedTopic(String name, int partitions, Config config) {
+record PlannedTopic(String name, TopicDefaults defaults) {
 
-    /// Creates nothing. Empty if the topic exists, or if the cluster would not create or describe it for this user.
-    static Optional<PlannedTopic> find(Admin admin, String name) throws Exception {
+    /// Empty if the cluster does not tell. The producer reports a refusal if it concerns the producer too.
+    static Optional<PlannedTopic> find(RequestSender kafka, String name) throws Exception {
         try {
-
-            var trial = admin.createTopics(
-                    List.of(new NewTopic(name, Optional.empty(), Optional.empty())),
-                    new CreateTopicsOptions().validateOnly(true));
-            return Optional.of(new PlannedTopic(
-                    name, AdminCommand.await(trial.numPartitions(name)), AdminCommand.await(trial.config(name))));
-        } catch (ApiException e) {
-            if (e instanceof RetriableException) throw e;
-            return Optional.empty(); // the producer reports the refusal if it concerns the producer too
+            return TopicDefaults.of(kafka, name).map(defaults -> new PlannedTopic(name, defaults));
+        } catch (UnsupportedVersionException _) {
+            return Optional.empty();
         }
     }
 
     /// False also if the cluster refuses to tell.
-    static boolean isMissing(Admin admin, String name) throws Exception {
+    static boolean isMissing(RequestSender kafka, String name) throws Exception {
         try {
-            return TopicQueries.describeExisting(admin, List.of(name)).isEmpty();
+            return TopicQueries.describeExisting(kafka, List.of(name)).isEmpty();
         } catch (ApiException e) {
             if (e instanceof RetriableException) throw e;
             return false; // the producer reports the refusal
@@ -43,8 +35,7 @@ record PlannedTopic(String name, int partitions, Config config) {
     }
 
     void requireDelays() throws CommandException {
-        var setting = config.get(TopicSettings.DELIVERY_DELAY.name());
-        if (setting == null || !"on".equals(setting.value()))
+        if (!"on".equals(defaults.settings().get(TopicSettings.DELIVERY_DELAY.name())))
             throw unfit(
                     ExitCode.FAILED,
                     "does not delay records",
@@ -52,7 +43,7 @@ record PlannedTopic(String name, int partitions, Config config) {
     }
 
     void requirePartition(int partition, int exitCode) throws CommandException {
-        if (partition >= partitions)
+        if (partition >= defaults.partitions())
             throw unfit(exitCode, "has no partition " + partition, "--partitions " + (partition + 1L));
     }
 

@@ -190,8 +190,9 @@ public final class Produce extends CliCommand {
         var wanted = first == null ? partition : first.partition();
         if (!(isStandardInput && isParsed) && !delays.isSet() && (wanted == null || wanted == 0)) return;
         try (var admin = connectionOptions.admin(context())) {
-            if (PlannedTopic.isMissing(admin, topic))
-                checkForNewTopic(PlannedTopic.find(admin, topic).orElse(null), input);
+            var kafka = ClusterAdmin.kafka(admin);
+            if (PlannedTopic.isMissing(kafka, topic))
+                checkForNewTopic(PlannedTopic.find(kafka, topic).orElse(null), input);
         }
     }
 
@@ -206,7 +207,7 @@ public final class Produce extends CliCommand {
 
     private void requireDelays() throws Exception {
         try (var admin = connectionOptions.admin(context())) {
-            DelayOptions.requireDelays(admin, topic, this::note);
+            DelayOptions.requireDelays(ClusterAdmin.kafka(admin), topic, this::note);
         }
     }
 

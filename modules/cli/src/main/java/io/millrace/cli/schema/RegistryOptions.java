@@ -1,10 +1,15 @@
 package io.millrace.cli.schema;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.RequestSender;
+import io.millrace.client.Subject;
+import io.millrace.client.cluster.ClusterBrokers;
+import io.millrace.client.config.Setting;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,15 +37,17 @@ public final class RegistryOptions {
     /// A connection with the login of the Admin client.
     public RegistryConnection connect(CommandContext context, Admin admin) throws Exception {
         var given = registry != null ? registry : context.environment().get("MILLRACE_REGISTRY");
-        var urls = given == null ? urlsOfNodes(admin) : List.of(parse(given));
+        var config = admin instanceof ClusterAdmin own ? own.config() : null;
+        if (given != null) return new RegistryConnection(List.of(parse(given)), null, config);
+        var kafka = ClusterAdmin.kafka(admin);
+        var cluster = ClusterBrokers.of(kafka);
+        var urls = urlsOfNodes(kafka, cluster.brokers());
         if (urls.isEmpty())
             throw new CommandException(
                     ExitCode.UNREACHABLE,
                     "no node has an HTTP port that this machine can reach: see their setting http.listen",
                     "name another registry: --registry http://HOST:PORT");
-        var clusterId =
-                given == null ? AdminCommand.await(admin.describeCluster().clusterId()) : null;
-        return new RegistryConnection(urls, clusterId, admin instanceof ClusterAdmin own ? own.config() : null);
+        return new RegistryConnection(urls, cluster.clusterId(), config);
     }
 
     private static URI parse(String url) throws CommandException {
@@ -55,21 +62,28 @@ public final class RegistryOptions {
     }
 
     /// The HTTP ports of all nodes. A port on all interfaces has the host of the Kafka port.
-    private static List<URI> urlsOfNodes(Admin admin) throws Exception {
+    private static List<URI> urlsOfNodes(RequestSender kafka, List<Node> nodes) throws Exception {
         var urls = new ArrayList<URI>();
-        for (var node : AdminCommand.await(admin.describeCluster().nodes())) {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
-            var config = AdminCommand.await(
-                            admin.describeConfigs(List.of(resource)).all())
-                    .get(resource);
-            if (config == null) continue;
-            var listen = config.get(LISTEN);
-            if (listen == null || listen.value() == null || !isReachable(listen.value(), node)) continue;
-            var keyStore = config.get(KEY_STORE);
-            boolean isEncrypted = keyStore != null && (keyStore.value() != null || keyStore.isSensitive());
-            urls.add(URI.create((isEncrypted ? "https://" : "http://") + address(listen.value(), node)));
+        for (var node : nodes) {
+            var settings = settingsOf(kafka, node);
+            var listen = Setting.values(settings).get(LISTEN);
+            if (listen == null || !isReachable(listen, node)) continue;
+            boolean isEncrypted = settings.stream()
+                    .anyMatch(setting ->
+                            setting.name().equals(KEY_STORE) && (setting.value() != null || setting.isSecret()));
+            urls.add(URI.create((isEncrypted ? "https://" : "http://") + address(listen, node)));
         }
         return urls;
+    }
+
+    /// The user has not asked about a node, so a refusal does not name it.
+    private static List<Setting> settingsOf(RequestSender kafka, Node node) throws Exception {
+        try {
+            return Setting.require(kafka, new ConfigResource(ConfigResource.Type.BROKER, node.idString()));
+        } catch (ClientException e) {
+            if (!(e.failure() instanceof Failure.Refused(var code, var _, var reason, var right))) throw e;
+            throw new ClientException(new Failure.Refused(code, Subject.NONE, reason, right));
+        }
     }
 
     /// Whether other machines can reach the port, or the node is on this one.

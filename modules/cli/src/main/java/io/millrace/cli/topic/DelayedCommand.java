@@ -17,7 +17,7 @@ abstract class DelayedCommand extends AdminCommand {
 
     @Override
     public final int execute() throws Exception {
-        var topicId = TopicQueries.describe(admin(), name).topicId();
+        var topicId = TopicQueries.describe(kafka(), name).topicId();
         try {
             execute(DelayedRecordQueries.of(kafka()), topicId);
         } catch (ClientException e) {

@@ -10,35 +10,32 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.cluster.RecoverPartitions;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.EligibleLeaders;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 
 /// `millrace topic recover-partition --all`: shows and recovers all partitions that have no leader.
 final class OfflinePartitions {
 
     private final AdminCommand command;
-    private final Admin admin;
 
-    OfflinePartitions(AdminCommand command, Admin admin) {
+    OfflinePartitions(AdminCommand command) {
         this.command = command;
-        this.admin = admin;
     }
 
     /// Recovers only the partitions that the user has seen, although more may lose their leader meanwhile.
     ///
     /// @return the exit code
     int recover(DryRun dryRun, Confirmation confirmation) throws Exception {
-        var offline = describePartitions();
-        offline.values().removeIf(TopicQueries::hasLeader);
+        var offline = TopicMetadata.partitions(TopicMetadata.all(command.kafka()));
+        offline.values().removeIf(TopicMetadata::hasLeader);
         if (!offline.isEmpty()) {
             if (!command.json) print(offline);
             var plan = Plan.of(new RecoverPartitions(List.copyOf(offline.keySet())));
@@ -52,25 +49,18 @@ final class OfflinePartitions {
         return ExitCode.OK;
     }
 
-    private Map<TopicPartition, TopicPartitionInfo> describePartitions() throws Exception {
-        var partitions = new LinkedHashMap<TopicPartition, TopicPartitionInfo>();
-        for (var topic : TopicQueries.describeAll(admin))
-            for (var state : topic.partitions())
-                partitions.put(new TopicPartition(topic.name(), state.partition()), state);
-        return partitions;
-    }
-
-    private void print(Map<TopicPartition, TopicPartitionInfo> offline) throws Exception {
+    private void print(Map<TopicPartition, MetadataResponsePartition> offline) throws Exception {
         var live = NodeRequests.unfencedNodes(command.kafka());
+        var eligible = EligibleLeaders.of(
+                command.kafka(), PartitionOffsets.byTopic(offline.keySet()).keySet());
         var table = new Table("PARTITION", "REPLICAS", "COMPLETE", "UP", "KEEPS");
         offline.forEach((partition, state) -> {
-            var replicas = TopicQueries.nodeIds(state.replicas());
+            var replicas = state.replicaNodes();
             var up = replicas.stream().filter(live::contains).toList();
             table.addRow(
                     partition.toString(),
                     TopicQueries.formatIds(replicas),
-                    TopicQueries.formatIds(TopicQueries.nodeIds(
-                            Optional.ofNullable(state.elr()).orElse(List.of()))),
+                    TopicQueries.formatIds(eligible.getOrDefault(partition, List.of())),
                     TopicQueries.formatIds(up),
                     up.isEmpty() ? "nothing" : "what the largest replica that is up has");
         });

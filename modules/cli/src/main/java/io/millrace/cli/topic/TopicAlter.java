@@ -11,6 +11,7 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.topic.AddPartitions;
 import io.millrace.client.topic.TopicChange;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.json.Json;
 import java.time.Duration;
@@ -100,7 +101,7 @@ final class TopicAlter extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var topic = TopicQueries.describe(admin(), name);
+        var topic = TopicQueries.describe(kafka(), name);
         int before = topic.partitions().size();
         // with --replicas, this may complete an interrupted change
         if (partitions != null && (partitions < before || (partitions == before && replicas == null))) {
@@ -115,13 +116,13 @@ final class TopicAlter extends AdminCommand {
                 throw CommandException.failed(setting + " is both set and unset", null);
         var plan = TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config), keepsOrder);
         if (!dryRun.run(this, plan, confirmation)) return ExitCode.OK;
-        if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of()));
+        if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(kafka(), name), Set.of()));
         boolean isInOrder =
                 plan.steps().stream().anyMatch(step -> step instanceof AddPartitions growth && growth.keepsOrder());
-        print(before, TopicQueries.replicationFactor(topic), isInOrder);
+        print(before, TopicMetadata.replicationFactor(topic), isInOrder);
         if (settings.containsKey(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)
                 || unset.contains(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)) {
-            MinInSyncReplicasWarning.warning(admin(), topic, settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS))
+            MinInSyncReplicasWarning.warning(kafka(), topic, settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS))
                     .ifPresent(this::note);
         }
         return ExitCode.OK;
@@ -147,9 +148,9 @@ final class TopicAlter extends AdminCommand {
 
     /// The node that responds may not know yet that replicas are added.
     private boolean hasReplicas() throws Exception {
-        return TopicQueries.describe(admin(), name).partitions().stream()
+        return TopicQueries.describe(kafka(), name).partitions().stream()
                 .allMatch(partition ->
-                        Integer.valueOf(partition.replicas().size()).equals(replicas));
+                        Integer.valueOf(partition.replicaNodes().size()).equals(replicas));
     }
 
     private void print(int partitionsBefore, int replicasBefore, boolean isInOrder) {

@@ -71,8 +71,8 @@ final class TopicCancelDelayed extends AdminCommand {
     /// Sends a request to each partition: not all producers choose the partition of a key alike.
     @Override
     public int execute() throws Exception {
-        var chosen = TopicQueries.partitions(TopicQueries.describe(admin(), name), partitions);
-        DelayOptions.requireDelays(admin(), name, this::note);
+        var chosen = TopicQueries.partitions(TopicQueries.describe(kafka(), name), partitions);
+        DelayOptions.requireDelays(kafka(), name, this::note);
         var bytes = keySchema == null ? keyBytes() : encodeKey(keySchema);
         var properties = connectionOptions.properties(context());
         int timeoutMs = Math.toIntExact(connectionOptions.timeout().toMillis());

@@ -34,7 +34,7 @@ final class TopicCount extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        TopicQueries.describe(admin(), name); // explains a wrong name
+        TopicQueries.describe(kafka(), name); // explains a wrong name
         prepareCodecs();
         var counter = MessageCounter.start(kafka(), TopicMetadata.find(kafka(), name, false), Map.of());
         countAll(counter);

@@ -11,6 +11,7 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.json.Json;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -89,7 +90,7 @@ final class TopicCreate extends AdminCommand {
                     "name", name,
                     "id", description.topicId().toString(),
                     "partitions", count,
-                    "replicas", TopicQueries.replicationFactor(description),
+                    "replicas", TopicMetadata.replicationFactor(description),
                     "created", created));
         } else {
             out().println("%s %s: %s, %s"
@@ -97,20 +98,20 @@ final class TopicCreate extends AdminCommand {
                             created ? "created" : "exists, not changed:",
                             name,
                             CountFormat.format(count, "partition"),
-                            CountFormat.format(TopicQueries.replicationFactor(description), "replica")));
+                            CountFormat.format(TopicMetadata.replicationFactor(description), "replica")));
         }
         var minInSync = created ? settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS) : null;
-        MinInSyncReplicasWarning.warning(admin(), description, minInSync).ifPresent(this::note);
+        MinInSyncReplicasWarning.warning(kafka(), description, minInSync).ifPresent(this::note);
         return ExitCode.OK;
     }
 
     /// Waits until all partitions have a leader, so that the next command can produce. Brokers apply new
     /// metadata later than the controller.
-    private TopicDescription awaitLeaders() throws Exception {
+    private MetadataResponseTopic awaitLeaders() throws Exception {
         long deadlineNs = System.nanoTime() + connectionOptions.timeout().toNanos();
         while (true) {
-            var topics = TopicQueries.describeExisting(admin(), List.of(name));
-            if (!topics.isEmpty() && topics.getFirst().partitions().stream().allMatch(TopicQueries::hasLeader)) {
+            var topics = TopicQueries.describeExisting(kafka(), List.of(name));
+            if (!topics.isEmpty() && topics.getFirst().partitions().stream().allMatch(TopicMetadata::hasLeader)) {
                 return topics.getFirst();
             }
             if (System.nanoTime() - deadlineNs > 0) {

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,11 +42,11 @@ final class TopicDelete extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var topics = TopicQueries.describeExisting(admin(), names);
-        var existing = topics.stream().map(TopicDescription::name).toList();
+        var topics = TopicQueries.describeExisting(kafka(), names);
+        var existing = topics.stream().map(MetadataResponseTopic::name).toList();
         if (!ifExists) {
             for (var name : names) {
-                if (!existing.contains(name)) throw TopicQueries.notFound(name, TopicQueries.topicNames(admin()));
+                if (!existing.contains(name)) throw TopicQueries.notFound(name, TopicQueries.topicNames(kafka()));
             }
         }
         if (existing.isEmpty()) {
@@ -78,13 +78,13 @@ final class TopicDelete extends AdminCommand {
     }
 
     /// @param viewsOfThem other views, which are deleted with the topics
-    private static String question(List<TopicDescription> topics, Set<String> viewsOfThem) {
+    private static String question(List<MetadataResponseTopic> topics, Set<String> viewsOfThem) {
         int partitions =
                 topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
 
         return "Delete %s (%s)%s?"
                 .formatted(
-                        topics.stream().map(TopicDescription::name).collect(Collectors.joining(", ")),
+                        topics.stream().map(MetadataResponseTopic::name).collect(Collectors.joining(", ")),
                         CountFormat.format(partitions, "partition"),
                         viewsOfThem.isEmpty() ? "" : " and the views " + String.join(", ", viewsOfThem));
     }

@@ -72,7 +72,7 @@ final class TopicDeleteRecords extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var chosen = TopicQueries.partitions(TopicQueries.describe(admin(), name), selection.partitions());
+        var chosen = TopicQueries.partitions(TopicQueries.describe(kafka(), name), selection.partitions());
         var lookup = new PartitionOffsets(kafka());
         var from = lookup.find(chosen, OffsetLookup.EARLIEST);
         var to = targetOffsets(chosen, lookup);
@@ -92,7 +92,7 @@ final class TopicDeleteRecords extends AdminCommand {
             }
             if (!e.is(Errors.INVALID_TOPIC_EXCEPTION)) throw e;
             throw TopicViews.refusal(
-                    admin(), name, "delete them there with: millrace topic delete-records %s --before " + before, e);
+                    kafka(), name, "delete them there with: millrace topic delete-records %s --before " + before, e);
         }
         printChanges(from, lookup.find(chosen, OffsetLookup.EARLIEST));
         return ExitCode.OK;

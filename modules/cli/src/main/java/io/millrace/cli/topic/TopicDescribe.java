@@ -76,7 +76,7 @@ final class TopicDescribe extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var partitions = TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of());
+        var partitions = TopicQueries.partitions(TopicQueries.describe(kafka(), name), Set.of());
         var topic = TopicMetadata.require(kafka(), name);
         var earliest = OffsetLookup.findAvailable(kafka(), topic, OffsetLookup.EARLIEST);
         var latest = OffsetLookup.highWatermarks(kafka(), name, earliest.keySet());

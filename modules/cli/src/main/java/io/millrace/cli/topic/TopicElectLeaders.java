@@ -36,7 +36,7 @@ final class TopicElectLeaders extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        for (var name : names) TopicQueries.describe(admin(), name);
+        for (var name : names) TopicQueries.describe(kafka(), name);
         var topics = new ArrayList<>(TopicMetadata.all(kafka()));
         if (!names.isEmpty()) topics.removeIf(topic -> !names.contains(topic.name()));
         var election = ElectPreferredLeaders.of(topics, _ -> true);

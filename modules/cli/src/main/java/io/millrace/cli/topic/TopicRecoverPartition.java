@@ -10,6 +10,7 @@ import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.Retries;
+import io.millrace.client.cluster.ControllerRequests;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.RecoverPartitions;
@@ -17,6 +18,7 @@ import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.cluster.SickNodes;
 import io.millrace.client.config.ClusterFeatures;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.EligibleLeaders;
 import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
@@ -25,15 +27,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -102,17 +97,15 @@ final class TopicRecoverPartition extends AdminCommand {
         if (hasAskedCutOffNode(admin()))
             throw CommandException.failed(
                     "a node that is cut off cannot tell which partitions have a leader", SickNodes.CUT_OFF_ADVICE);
-        return isAll ? new OfflinePartitions(this, admin()).recover(dryRun, confirmation) : recoverOne();
+        return isAll ? new OfflinePartitions(this).recover(dryRun, confirmation) : recoverOne();
     }
 
     private int recoverOne() throws Exception {
         var id = new TopicPartition(name, partition);
         var state = describePartition();
-        if (TopicQueries.hasLeader(state)) {
-            if (json) printJson(state.leader().id(), List.of());
-            else
-                out().println("%s has a leader, node %d: there is nothing to recover"
-                        .formatted(id, state.leader().id()));
+        if (TopicMetadata.hasLeader(state)) {
+            if (json) printJson(state.leaderId(), List.of());
+            else out().println("%s has a leader, node %d: there is nothing to recover".formatted(id, state.leaderId()));
             return ExitCode.OK;
         }
         var sizes = ReplicaSizes.of(kafka());
@@ -146,31 +139,25 @@ final class TopicRecoverPartition extends AdminCommand {
     }
 
     /// Uses only Kafka's requests, for clusters whose controller may not know [RecoverPartitions].
-    private void electLargest(TopicPartition id, TopicPartitionInfo state, List<Replica> replicas) throws Exception {
+    private void electLargest(TopicPartition id, MetadataResponsePartition state, List<Replica> replicas)
+            throws Exception {
         var sizes = new HashMap<Integer, Long>();
         for (var replica : replicas)
             if (replica.isUp() && replica.sizeBytes() != null)
                 sizes.put(replica.node().id(), replica.sizeBytes());
-        var order = TopicQueries.nodeIds(state.replicas());
+        var order = state.replicaNodes();
         var electionOrder = largestFirst(order, sizes);
         requireElectable(id, replicas, electionOrder.getFirst());
         confirmation.require(context(), confirmation(id, replicas));
         setOrder(id, order, electionOrder);
         AutoCloseable originalOrder = () -> setOrder(id, electionOrder, order);
         try (originalOrder) {
-            elect(admin(), id);
+            ControllerRequests.electUncleanLeader(kafka(), id);
         }
     }
 
-    /// An election that is not needed any more is no failure: the response to an earlier attempt may have been lost.
-    private static void elect(Admin admin, TopicPartition id) throws Exception {
-        var refusal = await(admin.electLeaders(ElectionType.UNCLEAN, Set.of(id)).partitions())
-                .getOrDefault(id, Optional.empty());
-        if (refusal.orElse(null) instanceof ApiException e && !(e instanceof ElectionNotNeededException)) throw e;
-    }
-
-    /// The replicas with the largest one first. The controller elects the first one that is up, which may have lost its
-    /// disk: then the others would delete their records to become like it.
+    /// The replicas with the largest one first. The controller elects the first one that is up, which may have
+    /// lost its disk: then the others would delete their records to become like it.
     ///
     /// @param sizes in bytes, by node, as far as they are known
     static List<Integer> largestFirst(List<Integer> replicas, Map<Integer, Long> sizes) {
@@ -202,24 +189,22 @@ final class TopicRecoverPartition extends AdminCommand {
 
     private void setOrder(TopicPartition id, List<Integer> before, List<Integer> after) throws Exception {
         if (after.equals(before)) return;
-        var target = Map.of(id, Optional.of(new NewPartitionReassignment(after)));
-        // refuses a partition that is being moved, instead of changing the number of its replicas
-        var options = new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false);
-        await(admin().alterPartitionReassignments(target, options).all());
+        ControllerRequests.reassign(kafka(), Map.of(id, after), false);
     }
 
-    private TopicPartitionInfo describePartition() throws Exception {
-        var topic = TopicQueries.describe(admin(), name);
+    private MetadataResponsePartition describePartition() throws Exception {
+        var topic = TopicQueries.describe(kafka(), name);
         int count = topic.partitions().size();
         if (partition < 0 || partition >= count) throw TopicQueries.partitionNotFound(name, partition, count);
         return topic.partitions().get(partition);
     }
 
-    private List<Replica> replicas(TopicPartitionInfo state, Map<Integer, Long> sizes) throws Exception {
+    private List<Replica> replicas(MetadataResponsePartition state, Map<Integer, Long> sizes) throws Exception {
         var nodes = NodeStatus.all(kafka());
-        var complete = TopicQueries.nodeIds(Optional.ofNullable(state.elr()).orElse(List.of()));
+        var complete =
+                EligibleLeaders.of(kafka(), List.of(name)).getOrDefault(new TopicPartition(name, partition), List.of());
         var replicas = new ArrayList<Replica>();
-        for (int node : TopicQueries.nodeIds(state.replicas()))
+        for (int node : state.replicaNodes())
             replicas.add(new Replica(NodeStatus.find(nodes, node), complete.contains(node), sizes.get(node)));
         return replicas;
     }

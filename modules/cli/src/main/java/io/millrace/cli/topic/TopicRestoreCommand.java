@@ -86,7 +86,8 @@ final class TopicRestoreCommand extends AdminCommand {
             if (json) printJson(name, restored);
             else printText(name, restored);
         } catch (ClientException e) {
-            if (e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION)) throw new CommandException(ExitCode.NOT_FOUND, e.failure().detail(), null, e);
+            if (e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION))
+                throw new CommandException(ExitCode.NOT_FOUND, e.failure().detail(), null, e);
             throw e;
         }
         return ExitCode.OK;

@@ -2,13 +2,14 @@ package io.millrace.cli.txn;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.topic.TopicMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /// The partitions of a topic whose producers a command asks for. Only a leader knows them: a request for a
 /// partition without one ends with the timeout, and fails those for all others too.
@@ -20,11 +21,11 @@ record ProducerPartitions(List<TopicPartition> withLeader, Optional<String> note
 
     /// @param selected partition numbers; empty for all
     /// @throws CommandException if a partition does not exist, or none has a leader
-    static ProducerPartitions select(TopicDescription topic, Set<Integer> selected) throws CommandException {
+    static ProducerPartitions select(MetadataResponseTopic topic, Set<Integer> selected) throws CommandException {
         var withLeader = new ArrayList<TopicPartition>();
         var withoutLeader = new ArrayList<Integer>();
         for (var partition : TopicQueries.partitions(topic, selected)) {
-            boolean hasLeader = TopicQueries.hasLeader(topic.partitions().get(partition.partition()));
+            boolean hasLeader = TopicMetadata.hasLeader(topic.partitions().get(partition.partition()));
             if (hasLeader) withLeader.add(partition);
             else withoutLeader.add(partition.partition());
         }

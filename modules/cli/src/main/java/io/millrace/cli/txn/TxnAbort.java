@@ -7,10 +7,12 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TransactionQueries;
+import io.millrace.client.txn.ActiveProducer;
+import io.millrace.client.txn.HangingTransactions;
+import io.millrace.client.txn.Transaction;
+import io.millrace.client.txn.TransactionList;
 import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,34 +44,34 @@ final class TxnAbort extends AdminCommand {
     @Override
     public int execute() throws Exception {
         rejectTransactionalId();
-        var selected = ProducerPartitions.select(TopicQueries.describe(admin(), topic), selection.partitions());
+        var selected = ProducerPartitions.select(TopicQueries.describe(kafka(), topic), selection.partitions());
         selected.note().ifPresent(this::note);
         var chosen = selected.withLeader();
-        var hanging = HangingTransactions.find(admin(), chosen);
+        var hanging = TransactionQueries.hanging(kafka(), chosen);
         if (hanging.isEmpty()) throw noneHangingError(chosen);
-        if (!json) print(OpenTransaction.toTable(hanging));
+        if (!json) print(TransactionQueries.toTable(hanging));
         confirmation.require(context(), "Abort %s?".formatted(CountFormat.format(hanging.size(), "transaction")));
-        for (var transaction : hanging)
-            await(admin().abortTransaction(abortSpec(transaction)).all());
-        if (json) print(Json.object("aborted", Json.array(hanging, OpenTransaction::toJson)));
+        for (var producer : hanging) HangingTransactions.abort(kafka(), producer);
+        if (json) print(Json.object("aborted", Json.array(hanging, TransactionQueries::toJson)));
         else out().println("aborted " + CountFormat.format(hanging.size(), "transaction"));
         return ExitCode.OK;
     }
 
     /// Users who want to abort a producer's transaction may pass its transactional id instead of a topic.
     private void rejectTransactionalId() throws Exception {
-        if (!TopicQueries.describeExisting(admin(), List.of(topic)).isEmpty()) return;
-        if (TransactionQueries.describe(admin(), List.of(topic)).isEmpty()) return;
+        if (!TopicQueries.describeExisting(kafka(), List.of(topic)).isEmpty()) return;
+        if (Transaction.find(kafka(), topic).isEmpty()) return;
         throw CommandException.notFound(
                 topic + " is a transactional id, not a topic",
                 "abort its transaction with: millrace txn fence " + topic);
     }
 
     private CommandException noneHangingError(List<TopicPartition> chosen) throws Exception {
-        var open = OpenTransaction.find(admin(), chosen).stream()
-                .map(OpenTransaction::producer)
+        var open = ActiveProducer.of(kafka(), chosen).stream()
+                .filter(ActiveProducer::isInTransaction)
                 .toList();
-        var ids = TransactionQueries.transactionalIds(admin(), open).values().stream()
+        var ids = TransactionList.ofProducers(kafka(), open).values().stream()
+                .map(Transaction::id)
                 .sorted()
                 .limit(MAX_NAMED_IDS)
                 .toList();
@@ -78,14 +80,5 @@ final class TxnAbort extends AdminCommand {
         return CommandException.notFound(
                 "no hanging transactions found; ongoing: " + String.join(", ", ids),
                 "fence the producer and abort its transaction with: millrace txn fence " + ids.getFirst());
-    }
-
-    /// Uses the coordinator epoch of the producer's previous transaction marker, or 0 if there was none.
-    private static AbortTransactionSpec abortSpec(OpenTransaction transaction) {
-        return new AbortTransactionSpec(
-                transaction.partition(),
-                transaction.producer().producerId(),
-                (short) transaction.producer().producerEpoch(),
-                transaction.producer().coordinatorEpoch().orElse(0));
     }
 }

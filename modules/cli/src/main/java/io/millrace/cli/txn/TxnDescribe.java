@@ -6,10 +6,8 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TransactionQueries;
+import io.millrace.client.txn.Transaction;
 import io.millrace.json.Json;
-import java.util.List;
-import org.apache.kafka.clients.admin.TransactionDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -30,37 +28,36 @@ final class TxnDescribe extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var transaction = TransactionQueries.describe(admin(), List.of(id)).get(id);
-        if (transaction == null) throw TransactionQueries.notFound(id);
+        var transaction = TransactionQueries.require(kafka(), id);
         if (json) printJson(transaction);
         else printText(transaction);
         return ExitCode.OK;
     }
 
-    private void printText(TransactionDescription transaction) {
-        var ageMs = TransactionQueries.ageMs(transaction, System.currentTimeMillis());
-        var startMs = transaction.transactionStartTimeMs();
+    private void printText(Transaction transaction) {
+
+        long startMs = transaction.startMs();
         out().println("id           " + id);
         out().println("state        " + StateNames.format(transaction.state()));
-        out().println("age          " + (ageMs == null ? "-" : DurationFormat.formatShort(ageMs)));
-        out().println("started      " + (startMs.isEmpty() ? "-" : TimestampFormat.formatUtc(startMs.getAsLong())));
-        out().println("timeout      " + DurationFormat.formatShort(transaction.transactionTimeoutMs()));
+        out().println("age          " + TransactionQueries.formatAge(transaction, System.currentTimeMillis()));
+        out().println("started      " + (startMs < 0 ? "-" : TimestampFormat.formatUtc(startMs)));
+        out().println("timeout      " + DurationFormat.formatShort(transaction.timeoutMs()));
         out().println("producer     %d, epoch %d".formatted(transaction.producerId(), transaction.producerEpoch()));
-        out().println("coordinator  " + transaction.coordinatorId());
-        out().println("partitions   " + TopicQueries.formatPartitions(transaction.topicPartitions()));
+        out().println("coordinator  " + transaction.coordinator());
+        out().println("partitions   " + TopicQueries.formatPartitions(transaction.partitions()));
     }
 
-    private void printJson(TransactionDescription transaction) {
-        var startMs = transaction.transactionStartTimeMs();
+    private void printJson(Transaction transaction) {
+        long startMs = transaction.startMs();
         print(Json.object(
                 "id", id,
                 "state", StateNames.format(transaction.state()),
-                "ageMs", TransactionQueries.ageMs(transaction, System.currentTimeMillis()),
-                "startedMs", startMs.isEmpty() ? null : startMs.getAsLong(),
-                "timeoutMs", transaction.transactionTimeoutMs(),
+                "ageMs", transaction.ageMs(System.currentTimeMillis()).orElse(null),
+                "startedMs", startMs < 0 ? null : startMs,
+                "timeoutMs", transaction.timeoutMs(),
                 "producer", transaction.producerId(),
                 "epoch", transaction.producerEpoch(),
-                "coordinator", transaction.coordinatorId(),
-                "partitions", TopicQueries.toJson(transaction.topicPartitions())));
+                "coordinator", transaction.coordinator(),
+                "partitions", TopicQueries.toJson(transaction.partitions())));
     }
 }

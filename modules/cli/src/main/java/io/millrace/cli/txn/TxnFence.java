@@ -2,18 +2,16 @@ package io.millrace.cli.txn;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
-import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TransactionQueries;
+import io.millrace.client.txn.Transaction;
 import io.millrace.json.Json;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.TransactionDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -38,32 +36,27 @@ final class TxnFence extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var known = TransactionQueries.describe(admin(), ids);
-        for (var id : ids) {
-            // The coordinator would create an unknown id, and report it as fenced.
-            if (!known.containsKey(id)) throw TransactionQueries.notFound(id);
-        }
+        // The coordinator would create an unknown id, and report it as fenced.
+        var known = new ArrayList<Transaction>();
+        for (var id : ids) known.add(TransactionQueries.require(kafka(), id));
         if (!json) print(transactionTable(known));
         confirmation.require(context(), "Fence %s?".formatted(String.join(", ", ids)));
-        await(admin().fenceProducers(ids).all());
+        for (var transaction : known) transaction.fence(kafka());
         if (json) print(Json.object("fenced", List.copyOf(ids)));
         else ids.forEach(id -> out().println("fenced " + id));
         return ExitCode.OK;
     }
 
     /// The transactions that will be aborted.
-    private Table transactionTable(Map<String, TransactionDescription> known) {
+    private static Table transactionTable(List<Transaction> known) {
         var table = new Table("ID", "STATE", "AGE", "PARTITIONS");
         long nowMs = System.currentTimeMillis();
-        for (var id : ids) {
-            var transaction = known.get(id);
-            if (transaction == null) continue;
-            var ageMs = TransactionQueries.ageMs(transaction, nowMs);
+        for (var transaction : known) {
             table.addRow(
-                    id,
+                    transaction.id(),
                     StateNames.format(transaction.state()),
-                    ageMs == null ? null : DurationFormat.formatShort(ageMs),
-                    TopicQueries.formatPartitions(transaction.topicPartitions()));
+                    TransactionQueries.formatAge(transaction, nowMs),
+                    TopicQueries.formatPartitions(transaction.partitions()));
         }
         return table;
     }

@@ -1,16 +1,16 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,10 +35,13 @@ final class TxnHanging extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var hanging = HangingTransactions.find(admin(), HangingTransactions.partitionsWithLeader(topics()));
+        // only a leader can describe the producers of a partition
+        var partitions = TopicMetadata.partitions(topics());
+        partitions.values().removeIf(partition -> !TopicMetadata.hasLeader(partition));
+        var hanging = TransactionQueries.hanging(kafka(), List.copyOf(partitions.keySet()));
         int exit = hanging.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         if (json) {
-            print(Json.object("hanging", Json.array(hanging, OpenTransaction::toJson)));
+            print(Json.object("hanging", Json.array(hanging, TransactionQueries::toJson)));
             return exit;
         }
         if (hanging.isEmpty()) {
@@ -46,7 +49,7 @@ final class TxnHanging extends AdminCommand {
                     + context().replaceProgramName("millrace txn list --state ongoing"));
             return exit;
         }
-        print(OpenTransaction.toTable(hanging));
+        print(TransactionQueries.toTable(hanging));
         out().flush();
         for (var topic : hanging.stream()
                 .map(transaction -> transaction.partition().topic())
@@ -57,16 +60,16 @@ final class TxnHanging extends AdminCommand {
         return exit;
     }
 
-    private List<TopicDescription> topics() throws Exception {
+    private List<MetadataResponseTopic> topics() throws Exception {
         if (topics.isEmpty()) {
             // A view has no producers, and refuses the request for them.
-            var views = ViewDefinition.all(ClusterAdmin.kafka(admin()));
-            return TopicQueries.describeAll(admin()).stream()
+            var views = ViewDefinition.all(kafka());
+            return TopicMetadata.all(kafka()).stream()
                     .filter(topic -> !views.containsKey(topic.name()))
                     .toList();
         }
-        var descriptions = new ArrayList<TopicDescription>();
-        for (var topic : topics) descriptions.add(TopicQueries.describe(admin(), topic));
+        var descriptions = new ArrayList<MetadataResponseTopic>();
+        for (var topic : topics) descriptions.add(TopicQueries.describe(kafka(), topic));
         return descriptions;
     }
 }

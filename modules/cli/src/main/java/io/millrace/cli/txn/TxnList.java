@@ -5,18 +5,11 @@ import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.TransactionQueries;
-import io.millrace.client.cluster.TransactionList;
+import io.millrace.client.txn.TransactionList;
 import io.millrace.json.Json;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import org.apache.kafka.clients.admin.ListTransactionsOptions;
-import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,73 +44,42 @@ final class TxnList extends AdminCommand {
     private @Nullable Duration longerThan;
 
     @Option(names = "--id", paramLabel = "REGEX", description = "Only ids that match this regular expression.")
-    private @Nullable String pattern;
+    private String pattern = "";
 
     @Option(names = "--producer", paramLabel = "N", description = "Only this producer id. May be repeated.")
     private Set<Long> producers = new LinkedHashSet<>();
 
-    /// @param coordinator id of the coordinator's node
-    /// @param ageMs       null if no transaction is open
-    private record Row(
-            TransactionListing listing,
-            int coordinator,
-            @Nullable Long ageMs) {}
-
     @Override
     public int execute() throws Exception {
-        var rows = rows();
+        var transactions =
+                TransactionList.all(kafka(), new TransactionList.Filter(states, producers, longerThan, pattern));
+        long nowMs = System.currentTimeMillis();
         if (json) {
-            var listed = rows.stream()
-                    .map(row -> Json.object(
-                            "id", row.listing().transactionalId(),
-                            "state", StateNames.format(row.listing().state()),
-                            "ageMs", row.ageMs(),
-                            "producer", row.listing().producerId(),
-                            "coordinator", row.coordinator()))
-                    .toList();
+            var listed = Json.array(
+                    transactions,
+                    transaction -> Json.object(
+                            "id", transaction.id(),
+                            "state", StateNames.format(transaction.state()),
+                            "ageMs", transaction.ageMs(nowMs).orElse(null),
+                            "producer", transaction.producerId(),
+                            "coordinator", transaction.coordinator()));
             print(Json.object("transactions", listed));
             return ExitCode.OK;
         }
-        if (rows.isEmpty()) {
+        if (transactions.isEmpty()) {
             note("no matching transactions");
             return ExitCode.OK;
         }
         var table = new Table("ID", "STATE", "AGE", "PRODUCER", "COORDINATOR");
-        for (var row : rows) {
-            var age = row.ageMs() == null ? null : DurationFormat.formatShort(row.ageMs());
-            var listing = row.listing();
-            var state = StateNames.format(listing.state());
-            table.addRow(listing.transactionalId(), state, age, listing.producerId(), row.coordinator());
+        for (var transaction : transactions) {
+            table.addRow(
+                    transaction.id(),
+                    StateNames.format(transaction.state()),
+                    TransactionQueries.formatAge(transaction, nowMs),
+                    transaction.producerId(),
+                    transaction.coordinator());
         }
         print(table);
         return ExitCode.OK;
-    }
-
-    /// With `--longer-than`, completed transactions are left out, although the cluster would list them.
-    private List<Row> rows() throws Exception {
-        var options = new ListTransactionsOptions()
-                .filterStates(states.isEmpty() && longerThan != null ? TransactionList.OPEN_STATES : states)
-                .filterProducerIds(producers);
-        if (longerThan != null) options.filterOnDuration(longerThan.toMillis());
-        if (pattern != null) options.filterOnTransactionalIdPattern(pattern);
-        var byNode = await(admin().listTransactions(options).allByBrokerId());
-
-        var open = byNode.values().stream()
-                .flatMap(Collection::stream)
-                .filter(listing -> TransactionList.OPEN_STATES.contains(listing.state()))
-                .map(TransactionListing::transactionalId)
-                .toList();
-        var described = TransactionQueries.describe(admin(), open);
-        long nowMs = System.currentTimeMillis();
-        var rows = new ArrayList<Row>();
-        byNode.forEach((node, listings) -> {
-            for (var listing : listings) {
-                var transaction = described.get(listing.transactionalId());
-                var ageMs = transaction == null ? null : TransactionQueries.ageMs(transaction, nowMs);
-                if (longerThan == null || ageMs != null) rows.add(new Row(listing, node, ageMs));
-            }
-        });
-        rows.sort(Comparator.comparing(row -> row.listing().transactionalId()));
-        return rows;
     }
 }

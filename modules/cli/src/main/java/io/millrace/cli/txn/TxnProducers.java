@@ -7,18 +7,14 @@ import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
-import io.millrace.cli.query.TransactionQueries;
-import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.client.ClientException;
+import io.millrace.client.txn.ActiveProducer;
+import io.millrace.client.txn.TransactionList;
 import io.millrace.json.Json;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
-import org.apache.kafka.clients.admin.ProducerState;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,83 +38,56 @@ final class TxnProducers extends AdminCommand {
     @Mixin
     private final PartitionOption selection = new PartitionOption();
 
-    /// @param openFrom the first offset of its open transaction; null if there is none
-    private record Row(
-            TopicPartition partition,
-            ProducerState producer,
-            @Nullable Long openFrom) {
-
-        boolean isOpen() {
-            return openFrom != null;
-        }
-    }
-
     @Override
     public int execute() throws Exception {
-        var rows = rows();
-        var ids = TransactionQueries.transactionalIds(
-                admin(), rows.stream().map(Row::producer).toList());
+        var producers = producers();
+        var ids = new HashMap<Long, String>();
+        TransactionList.ofProducers(kafka(), producers)
+                .forEach((producer, transaction) -> ids.put(producer, transaction.id()));
         if (json) {
-            var listed = rows.stream()
-                    .map(row -> toJson(row, ids.get(row.producer().producerId())))
-                    .toList();
+            var listed = Json.array(producers, producer -> toJson(producer, ids.get(producer.id())));
             print(Json.object("topic", topic, "producers", listed));
             return ExitCode.OK;
         }
-        if (rows.isEmpty()) {
+        if (producers.isEmpty()) {
             note("no producers: only idempotent and transactional ones are tracked");
             return ExitCode.OK;
         }
         var table = new Table("PARTITION", "OPEN FROM", "ID", "PRODUCER", "EPOCH", "SEQUENCE", "LAST WRITE");
-        for (var row : rows) {
-            var producer = row.producer();
+        for (var producer : producers) {
             table.addRow(
-                    row.partition().partition(),
-                    row.openFrom(),
-                    ids.get(producer.producerId()),
-                    producer.producerId(),
-                    producer.producerEpoch(),
+                    producer.partition().partition(),
+                    producer.openFrom(),
+                    ids.get(producer.id()),
+                    producer.id(),
+                    producer.epoch(),
                     producer.lastSequence(),
-                    TimestampFormat.formatUtc(producer.lastTimestamp()));
+                    TimestampFormat.formatUtc(producer.lastWriteMs()));
         }
         print(table);
         return ExitCode.OK;
     }
 
-    /// Sorted by partition; within it, producers with an open transaction come first.
-    private List<Row> rows() throws Exception {
-        var selected = ProducerPartitions.select(TopicQueries.describe(admin(), topic), selection.partitions());
+    private List<ActiveProducer> producers() throws Exception {
+        var selected = ProducerPartitions.select(TopicQueries.describe(kafka(), topic), selection.partitions());
         selected.note().ifPresent(this::note);
-        var rows = new ArrayList<Row>();
-        describe(selected.withLeader()).forEach((partition, state) -> {
-            for (var producer : state.activeProducers()) {
-                var first = producer.currentTransactionStartOffset();
-                rows.add(new Row(partition, producer, first.isPresent() ? first.getAsLong() : null));
-            }
-        });
-        rows.sort(Comparator.comparing(Row::partition, PartitionOffsets.ORDER)
-                .thenComparing(row -> !row.isOpen())
-                .thenComparingLong(row -> row.producer().producerId()));
-        return rows;
-    }
-
-    private Map<TopicPartition, PartitionProducerState> describe(Collection<TopicPartition> selected) throws Exception {
         try {
-            return await(admin().describeProducers(selected).all());
-        } catch (InvalidTopicException e) {
-            throw TopicViews.refusal(admin(), topic, "see its producers with: millrace txn producers %s", e);
+            return ActiveProducer.of(kafka(), selected.withLeader());
+        } catch (ClientException e) {
+            if (!e.is(Errors.INVALID_TOPIC_EXCEPTION)) throw e;
+            throw TopicViews.refusal(kafka(), topic, "see its producers with: millrace txn producers %s", e);
         }
     }
 
-    private static Map<String, @Nullable Object> toJson(Row row, @Nullable String id) {
-        var producer = row.producer();
+    private static Map<String, @Nullable Object> toJson(ActiveProducer producer, @Nullable String id) {
+
         return Json.object(
-                "partition", row.partition().partition(),
-                "producer", producer.producerId(),
-                "epoch", producer.producerEpoch(),
+                "partition", producer.partition().partition(),
+                "producer", producer.id(),
+                "epoch", producer.epoch(),
                 "sequence", producer.lastSequence(),
-                "lastWriteMs", producer.lastTimestamp(),
-                "first", row.openFrom(),
+                "lastWriteMs", producer.lastWriteMs(),
+                "first", producer.openFrom(),
                 "id", id);
     }
 }

@@ -60,7 +60,7 @@ final class ViewCreate extends AdminCommand {
             if (!dryRun.run(this, Plan.of(new CreateTopics(wanted.named(name))))) return ExitCode.OK;
         } catch (ClientException e) {
             if (e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION))
-                throw TopicQueries.notFound(source, TopicQueries.topicNames(admin()));
+                throw TopicQueries.notFound(source, TopicQueries.topicNames(kafka()));
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             boolean isSame = wanted.equals(ViewDefinition.find(kafka(), name));
             if (!ifNotExists || !isSame)

@@ -30,11 +30,11 @@ final class ViewDelete extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var view = ViewDescribe.require(admin(), name);
+        var view = ViewDescribe.require(kafka(), name);
         var question = "Delete the view %s? The records stay in %s.".formatted(name, view.source());
         var plan = Plan.of(new DeleteTopics(List.of(name)));
         if (!dryRun.check(this, plan)) return ExitCode.OK;
-        confirmation.require(context(), question, view, () -> ViewDescribe.require(admin(), name));
+        confirmation.require(context(), question, view, () -> ViewDescribe.require(kafka(), name));
         plan.runChecked(kafka());
         if (json) print(Json.object("deleted", List.of(name)));
         else out().println("deleted " + name);

@@ -1,13 +1,12 @@
 package io.millrace.cli.view;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.RequestSender;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -26,9 +25,9 @@ final class ViewDescribe extends AdminCommand {
     private String name = "";
 
     /// @throws CommandException when there is no view of that name
-    static ViewDefinition require(Admin admin, String name) throws Exception {
-        TopicQueries.describe(admin, name);
-        var view = ViewDefinition.find(ClusterAdmin.kafka(admin), name);
+    static ViewDefinition require(RequestSender kafka, String name) throws Exception {
+        TopicQueries.describe(kafka, name);
+        var view = ViewDefinition.find(kafka, name);
         if (view != null) return view;
         throw CommandException.notFound(
                 name + " is a topic and not a view", "list the views: millrace topic view list");
@@ -36,8 +35,8 @@ final class ViewDescribe extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var view = require(admin(), name);
-        var topic = TopicQueries.describe(admin(), name);
+        var view = require(kafka(), name);
+        var topic = TopicQueries.describe(kafka(), name);
         int partitions = topic.partitions().size();
         if (json) {
             print(Json.object(

@@ -2,7 +2,10 @@ package io.millrace.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Subject;
 import io.millrace.client.cluster.NodeState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -22,10 +24,7 @@ class NodeUnregistrationTest {
         responses.addAll(List.of(codes));
         NodeUnregistration.remove(
                 TestNodes.node(1, state, ""),
-                () -> {
-                    responses.remove().maybeThrow();
-                    return null;
-                },
+                () -> ClientException.check(responses.remove().code(), null, Subject.NONE),
                 progress::add,
                 Duration.ZERO);
     }
@@ -55,6 +54,7 @@ class NodeUnregistrationTest {
 
     @Test
     void theRemovalOfAStoppedNodeFailsAtOnceWithoutAController() {
-        assertThrows(NotControllerException.class, () -> remove(NodeState.FENCED, Errors.NOT_CONTROLLER));
+        var refusal = assertThrows(ClientException.class, () -> remove(NodeState.FENCED, Errors.NOT_CONTROLLER));
+        assertTrue(refusal.is(Errors.NOT_CONTROLLER));
     }
 }

@@ -30,8 +30,10 @@ class MissingRightsTest {
     void theHintNamesWhatWasRefused() {
         assertHintEndsWith("ann describe topic orders", Errors.TOPIC_AUTHORIZATION_FAILED, Subject.topic("orders"));
         assertHintEndsWith("ann describe group 'a: b'", Errors.GROUP_AUTHORIZATION_FAILED, Subject.group("a: b"));
-        assertHintEndsWith("ann describe group mail", Errors.GROUP_AUTHORIZATION_FAILED, Subject.groupInTopic("mail", "jobs"));
-        assertHintEndsWith("ann describe topic jobs", Errors.TOPIC_AUTHORIZATION_FAILED, Subject.groupInTopic("mail", "jobs"));
+        assertHintEndsWith(
+                "ann describe group mail", Errors.GROUP_AUTHORIZATION_FAILED, Subject.groupInTopic("mail", "jobs"));
+        assertHintEndsWith(
+                "ann describe topic jobs", Errors.TOPIC_AUTHORIZATION_FAILED, Subject.groupInTopic("mail", "jobs"));
     }
 
     private static void assertHintEndsWith(String right, Errors code, Subject subject) {

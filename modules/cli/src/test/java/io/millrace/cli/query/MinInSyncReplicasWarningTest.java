@@ -2,26 +2,25 @@ package io.millrace.cli.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.client.RequestSender;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the warning is correct, and that a failing check does not fail the command.
 class MinInSyncReplicasWarningTest {
 
-    private static final Node NODE = new Node(1, "localhost", 9092);
-    private static final TopicDescription ORDERS = new TopicDescription(
-            "orders", false, List.of(new TopicPartitionInfo(0, NODE, List.of(NODE), List.of(NODE))));
+    private static final MetadataResponseTopic ORDERS = new MetadataResponseTopic()
+            .setName("orders")
+            .setPartitions(List.of(new MetadataResponsePartition().setReplicaNodes(List.of(1))));
 
-    /// An admin client whose requests are all refused.
-    private static final Admin REFUSES =
-            (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, _, _) -> {
+    /// A client whose requests are all refused.
+    private static final RequestSender REFUSES = (RequestSender) Proxy.newProxyInstance(
+            RequestSender.class.getClassLoader(), new Class<?>[] {RequestSender.class}, (_, _, _) -> {
                 throw new TopicAuthorizationException("no permission to ask");
             });
 

@@ -9,27 +9,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.junit.jupiter.api.Test;
 
 class ProducerPartitionsTest {
 
-    private static final Node ONE = new Node(1, "host", 9092);
+    private static final int ONE = 1;
+    private static final int NO_LEADER = -1;
 
     /// The topic `orders`, with a partition for each of these leaders.
-    private static TopicDescription orders(Node... leaders) {
-        var partitions = new ArrayList<TopicPartitionInfo>();
+    private static MetadataResponseTopic orders(int... leaders) {
+        var partitions = new ArrayList<MetadataResponsePartition>();
         for (var leader : leaders)
-            partitions.add(new TopicPartitionInfo(partitions.size(), leader, List.of(ONE), List.of(ONE)));
-        return new TopicDescription("orders", false, partitions);
+            partitions.add(new MetadataResponsePartition()
+                    .setPartitionIndex(partitions.size())
+                    .setLeaderId(leader));
+        return new MetadataResponseTopic().setName("orders").setPartitions(partitions);
     }
 
     @Test
     void partitionsWithoutALeaderAreLeftOut() throws CommandException {
-        var topic = orders(Node.noNode(), ONE, Node.noNode());
+        var topic = orders(NO_LEADER, ONE, NO_LEADER);
         var all = ProducerPartitions.select(topic, Set.of());
         assertEquals(List.of(new TopicPartition("orders", 1)), all.withLeader());
         assertEquals(Optional.of("left out: partitions 0, 2 of orders have no leader"), all.note());
@@ -40,7 +42,7 @@ class ProducerPartitionsTest {
     @Test
     void aPartitionWithoutALeaderCannotBeSelectedAlone() {
         var refused = assertThrows(
-                CommandException.class, () -> ProducerPartitions.select(orders(ONE, Node.noNode()), Set.of(1)));
+                CommandException.class, () -> ProducerPartitions.select(orders(ONE, NO_LEADER), Set.of(1)));
         assertEquals(ExitCode.FAILED, refused.exitCode());
         assertEquals(
                 "partition 1 of orders has no leader, and only a leader knows its producers", refused.getMessage());

@@ -1,4 +1,4 @@
-/// Asks for the state of nodes, moves and transactions, finds what is wrong with a cluster, and plans changes of
+/// Asks for the state of nodes, moves and the quorum, finds what is wrong with a cluster, and plans changes of
 /// nodes, leaders and the feature level.
 ///
 /// Calls block. Read [ClusterState] first, then [ClusterProblem] and [NodeChanges].

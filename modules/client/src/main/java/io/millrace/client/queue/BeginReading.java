@@ -79,7 +79,8 @@ record BeginReading(String queue, String topic, int plannedPartitions) implement
             SetOffsets.ofShareGroup(queue, topic, offsets).run(kafka);
             return Errors.NONE;
         } catch (ClientException e) {
-            if (!(e.failure() instanceof Failure.Refused(var code, _, _, _))) throw e;
+            if (!(e.failure() instanceof Failure.Refused refused)) throw e;
+            var code = refused.code();
             if (code == Errors.POLICY_VIOLATION) throw e;
             // workers have created the group, and begin at the first record because of its settings
             return code == Errors.NON_EMPTY_GROUP ? Errors.NONE : code;

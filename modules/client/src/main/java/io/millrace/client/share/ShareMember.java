@@ -108,7 +108,7 @@ final class ShareMember {
 
     /// The search for the coordinator does not say which right is missing.
     private ClientException explained(ClientException refusal) throws InterruptedException {
-        return refusal.failure() instanceof Failure.Refused(var code, _, _, _)
+        return refusal.failure() instanceof Failure.Refused(var code, var _, var _, var _)
                         && code == Errors.GROUP_AUTHORIZATION_FAILED
                 ? refusal(code, null)
                 : refusal;

@@ -15,8 +15,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -53,6 +56,28 @@ public final class PartitionLeaders {
                 .collect(Collectors.groupingBy(
                         each -> each.leaderId(),
                         Collectors.mapping(each -> each.partitionIndex(), Collectors.toList())));
+    }
+
+    /// Partitions of any topics by their leader.
+    ///
+    /// @throws ClientException if a topic cannot be described, or a partition has no leader
+    public static SortedMap<Integer, List<TopicPartition>> requireLeaders(
+            RequestSender kafka, List<TopicPartition> partitions) throws IOException, InterruptedException {
+        var topics = TopicMetadata.findAll(
+                kafka, PartitionOffsets.byTopic(partitions).keySet());
+        for (var topic : topics) ClientException.check(topic.errorCode(), null, Subject.topic(topic.name()));
+        var states = TopicMetadata.partitions(topics);
+        var byLeader = new TreeMap<Integer, List<TopicPartition>>();
+        for (var partition : partitions) {
+            var state = states.get(partition);
+            if (state == null || !TopicMetadata.hasLeader(state))
+                throw ClientException.refused(
+                        Errors.LEADER_NOT_AVAILABLE,
+                        Optional.empty(),
+                        Subject.partition(partition.topic(), partition.partition()));
+            byLeader.computeIfAbsent(state.leaderId(), _ -> new ArrayList<>()).add(partition);
+        }
+        return byLeader;
     }
 
     public static boolean exists(RequestSender kafka, String topic) throws IOException, InterruptedException {

@@ -14,17 +14,20 @@ import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
 
 /// Asks for topics with their partitions. A response has only what the client may know.
 public final class TopicMetadata {
@@ -108,6 +111,25 @@ public final class TopicMetadata {
             for (var each : topic.partitions())
                 partitions.put(new TopicPartition(topic.name(), each.partitionIndex()), each);
         return partitions;
+    }
+
+    public static boolean hasLeader(MetadataResponsePartition partition) {
+        return partition.leaderId() >= 0;
+    }
+
+    /// The topics by name, with their partitions in order. A topic that cannot be described has the reason in its
+    /// error code.
+    public static List<MetadataResponseTopic> findAll(RequestSender kafka, Collection<String> names)
+            throws IOException, InterruptedException {
+        var request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(MetadataRequest.convertToMetadataRequestTopic(Set.copyOf(names)));
+        var topics = sorted(List.copyOf(kafka.send(Call.of(request)).topics()));
+        for (var topic : topics)
+            topic.setPartitions(topic.partitions().stream()
+                    .sorted(Comparator.comparingInt(MetadataResponsePartition::partitionIndex))
+                    .toList());
+        return topics;
     }
 
     /// The number of replicas of the first partition.

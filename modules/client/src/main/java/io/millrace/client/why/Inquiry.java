@@ -7,7 +7,6 @@ import io.millrace.client.Subject;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.cluster.NodeStatus;
-import io.millrace.client.cluster.TransactionList;
 import io.millrace.client.config.Setting;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
@@ -23,6 +22,8 @@ import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
+import io.millrace.client.txn.Transaction;
+import io.millrace.client.txn.TransactionList;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.model.ConsumerLag;
@@ -88,7 +89,7 @@ public final class Inquiry {
     /// By node id. The cluster works around these nodes, so they neither change the status nor hide other causes.
     private final Map<Integer, Cause> demotions = new TreeMap<>();
 
-    private @Nullable List<TransactionList.Transaction> transactions;
+    private @Nullable List<Transaction> transactions;
 
     private Inquiry(RequestSender kafka) throws IOException, InterruptedException {
         this.kafka = kafka;
@@ -424,18 +425,18 @@ public final class Inquiry {
         causes.addAll(TransactionCauses.find(probe.topic().name(), held, holders, isOld, open, nowMs));
     }
 
-    private List<TransactionList.Transaction> transactions() throws IOException, InterruptedException {
+    private List<Transaction> transactions() throws IOException, InterruptedException {
         if (transactions != null) return transactions;
-        var all = new ArrayList<TransactionList.Transaction>();
+        var all = new ArrayList<Transaction>();
         for (int node : nodes.nodes()) {
             try {
-                nodes.ask(node, _ -> TransactionList.ofNode(kafka, node))
+                nodes.ask(node, _ -> TransactionList.overviewOfNode(kafka, node))
                         .ifPresent(list -> all.addAll(list.transactions()));
             } catch (ClientException e) {
                 gaps.add("Node %d does not list %s".formatted(node, e.getMessage()));
             }
         }
-        all.sort(Comparator.comparingLong(each -> each.description().transactionStartTimeMs()));
+        all.sort(Comparator.comparingLong(Transaction::startMs));
         transactions = all;
         return all;
     }

@@ -2,7 +2,7 @@ package io.millrace.client.why;
 
 import static io.millrace.client.why.Phrases.argument;
 
-import io.millrace.client.cluster.TransactionList;
+import io.millrace.client.txn.Transaction;
 import io.millrace.model.DurationText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.TopicPartition;
 
 /// Finds the open transactions at which readers of committed records stop.
 final class TransactionCauses {
@@ -25,19 +26,19 @@ final class TransactionCauses {
             List<Integer> held,
             Map<Integer, Long> holders,
             IntPredicate isOld,
-            List<TransactionList.Transaction> transactions,
+            List<Transaction> transactions,
             long nowMs) {
         var causes = new ArrayList<Cause>();
         var unexplained = new TreeSet<>(held);
         for (var transaction : transactions) {
-            var described = transaction.description();
-            var written = described.topics().find(topic);
-            var ageMs = TransactionList.ageMs(transaction.state(), described.transactionStartTimeMs(), nowMs);
-            if (written == null || ageMs.isEmpty()) continue;
-            var partitions = written.partitions().stream()
+            var ageMs = transaction.ageMs(nowMs);
+            if (ageMs.isEmpty()) continue;
+            var partitions = transaction.partitions().stream()
+                    .filter(partition -> partition.topic().equals(topic))
+                    .map(TopicPartition::partition)
                     .filter(held::contains)
                     .filter(partition ->
-                            holders.getOrDefault(partition, described.producerId()) == described.producerId())
+                            holders.getOrDefault(partition, transaction.producerId()) == transaction.producerId())
                     .toList();
             partitions.forEach(unexplained::remove);
             if (partitions.isEmpty() || ageMs.get() < Inquiry.PATIENCE_MS) continue;
@@ -45,12 +46,10 @@ final class TransactionCauses {
                     Cause.Kind.OPEN_TRANSACTION,
                     "Transaction %s has been open for %s. %s"
                             .formatted(
-                                    described.transactionalId(),
-                                    DurationText.formatShort(ageMs.get()),
-                                    effect(topic, partitions)),
+                                    transaction.id(), DurationText.formatShort(ageMs.get()), effect(topic, partitions)),
                     "It is aborted at the age of %s. This aborts it now, and shuts its producer out:"
-                            .formatted(DurationText.formatShort(described.transactionTimeoutMs())),
-                    "millrace txn fence " + argument(described.transactionalId())));
+                            .formatted(DurationText.formatShort(transaction.timeoutMs())),
+                    "millrace txn fence " + argument(transaction.id())));
         }
         unexplained.removeIf(partition -> !isOld.test(partition));
         if (!unexplained.isEmpty())

@@ -114,14 +114,14 @@ public final class ClusterRoutes {
                     .field("under_replicated_partitions", health.underReplicated())
                     .startArray("problems");
             for (var problem : problems) {
- out.startObject()
+                out.startObject()
                         .field("kind", problem.kind().format())
                         .field("summary", problem.summary())
                         .field("detail", problem.detail())
                         .field("next", problem.next());
- RemedyFields.write(problem.remedy(), out);
- out.endObject();
- }
+                RemedyFields.write(problem.remedy(), out);
+                out.endObject();
+            }
             out.endArray().name("fault_tolerance");
             tolerance.ifPresentOrElse(report -> writeTolerance(report, out), out::nullValue);
             out.endObject();

@@ -32,7 +32,9 @@ public final class QuorumRoute {
                 .field("node", replica.node())
                 .field("role", replica.role().name().toLowerCase(Locale.ROOT))
                 .optionalField("lag", Optional.ofNullable(replica.lag()))
-                .optionalField("seconds_since_fetch", Optional.ofNullable(replica.lastContactMs()).map(ms -> ms / 1000))
+                .optionalField(
+                        "seconds_since_fetch",
+                        Optional.ofNullable(replica.lastContactMs()).map(ms -> ms / 1000))
                 .endObject();
     }
 }

@@ -1,10 +1,13 @@
 package io.millrace.http.rest.cluster;
 
-import io.millrace.client.cluster.TransactionList;
+import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.client.txn.Transaction;
+import io.millrace.client.txn.TransactionList;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 
 /// `GET /api/v1/transactions`: the transactional producers, with their latest transaction.
@@ -14,7 +17,7 @@ public final class TransactionsRoute {
 
     /// Lists those that the user may describe.
     public static RestResponse list(RestRequest request) throws IOException, InterruptedException {
-        var list = TransactionList.of(request.kafka());
+        var list = TransactionList.overview(request.kafka());
         long nowMs = System.currentTimeMillis();
         return RestResponse.json(200, out -> {
             out.startObject().startArray("transactions");
@@ -26,19 +29,18 @@ public final class TransactionsRoute {
         });
     }
 
-    private static void write(TransactionList.Transaction transaction, long nowMs, JsonOutput out) {
-        var description = transaction.description();
+    private static void write(Transaction transaction, long nowMs, JsonOutput out) {
+
         out.startObject()
-                .field("transactional_id", description.transactionalId())
+                .field("transactional_id", transaction.id())
                 .field("state", transaction.state().name().toLowerCase(Locale.ROOT))
-                .optionalField(
-                        "age_ms",
-                        TransactionList.ageMs(transaction.state(), description.transactionStartTimeMs(), nowMs))
-                .field("timeout_ms", description.transactionTimeoutMs())
-                .field("producer_id", description.producerId())
+                .optionalField("age_ms", transaction.ageMs(nowMs))
+                .field("timeout_ms", transaction.timeoutMs())
+                .field("producer_id", transaction.producerId())
                 .field("coordinator", transaction.coordinator())
                 .startObject("partitions");
-        for (var topic : description.topics()) out.field(topic.topic(), topic.partitions());
+        PartitionOffsets.byTopic(transaction.partitions())
+                .forEach((topic, numbers) -> out.field(topic, List.copyOf(numbers)));
         out.endObject().endObject();
     }
 }

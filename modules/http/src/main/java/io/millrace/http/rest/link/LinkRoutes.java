@@ -51,9 +51,9 @@ public final class LinkRoutes {
     }
 
     private static Problem problemOf(Failure failure) {
-        if (!(failure instanceof Failure.Refused(var code, _, _, _))) return Problem.of(failure);
-        var detail = failure.detail();
-        return switch (code) {
+        if (!(failure instanceof Failure.Refused refused)) return Problem.of(failure);
+        var detail = refused.detail();
+        return switch (refused.code()) {
             case RESOURCE_NOT_FOUND ->
                 Problem.of(404, "no such link or mirror", detail, "GET /api/v1/links lists the links");
             case DUPLICATE_RESOURCE -> Problem.of(409, "conflict", detail, "");

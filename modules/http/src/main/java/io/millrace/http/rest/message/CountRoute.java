@@ -34,7 +34,11 @@ public final class CountRoute {
         } catch (ClientException e) {
             if (!e.isMissingRight()) throw e;
             throw TopicMetadata.refusal(
-                    kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic.name(), Subject.topic(topic.name()), Operation.READ);
+                    kafka,
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    topic.name(),
+                    Subject.topic(topic.name()),
+                    Operation.READ);
         }
         var next = new TreeMap<>(firsts); // a partition that is missing now must not be counted twice
         counter.counts().forEach((partition, count) -> next.put(partition, count.next()));

@@ -222,7 +222,8 @@ public final class Problem extends Exception {
         Remedy remedy = right == null
                 ? new Remedy.Advice(refused.hasAdvice() ? "" : MissingRight.GRANTED_WITH + "millrace acl allow")
                 : new Remedy.Grant(right);
-        return new Problem(403, "missing right", refused.summary(), remedy, refused.code().name());
+        return new Problem(
+                403, "missing right", refused.summary(), remedy, refused.code().name());
     }
 
     private static Problem ofOther(Errors code, String detail) {

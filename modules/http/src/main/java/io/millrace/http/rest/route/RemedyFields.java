@@ -15,9 +15,10 @@ public final class RemedyFields {
         switch (remedy) {
             case Remedy.Advice _ -> {}
             case Remedy.Grant(var right) -> writeAcl(right, out);
-            case Remedy.UndrainNode(int node) -> out.field("remedy", "undrain-node").field("node", node);
+            case Remedy.UndrainNode(int node) ->
+                out.field("remedy", "undrain-node").field("node", node);
             case Remedy.FinishUpgrade _ -> out.field("remedy", "finish-upgrade");
-            case Remedy.GiveUpRecords(_, var partition) -> {
+            case Remedy.GiveUpRecords(var _, var partition) -> {
                 out.field("remedy", "recover-partitions");
                 if (partition != null) out.field("topic", partition.topic()).field("partition", partition.partition());
             }
@@ -26,7 +27,8 @@ public final class RemedyFields {
 
     /// Writes the body of the `POST acls` that grants the right.
     private static void writeAcl(MissingRight right, JsonOutput out) {
-        out.startObject("missing_permission").field("principal", right.principal())
+        out.startObject("missing_permission")
+                .field("principal", right.principal())
                 .field("permission", "allow")
                 .field("operation", right.operation().name().toLowerCase(Locale.ROOT))
                 .field("resource_type", right.type().name().toLowerCase(Locale.ROOT))

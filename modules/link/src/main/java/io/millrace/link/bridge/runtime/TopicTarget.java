@@ -67,7 +67,7 @@ final class TopicTarget implements InboundFlow.Target {
 
     private static Outcome outcomeOf(TopicProducer.Outcome outcome) {
         if (!(outcome instanceof TopicProducer.Outcome.Failed(var failure))) return new Outcome.Stored();
-        boolean isInvalid = failure instanceof Failure.Refused(var code, _, _, _)
+        boolean isInvalid = failure instanceof Failure.Refused(var code, var _, var _, var _)
                 && (code == Errors.MESSAGE_TOO_LARGE
                         || code == Errors.RECORD_LIST_TOO_LARGE
                         || code == Errors.INVALID_RECORD);
