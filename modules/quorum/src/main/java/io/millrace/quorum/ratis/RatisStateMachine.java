@@ -72,8 +72,9 @@ final class RatisStateMachine extends BaseStateMachine {
     private volatile boolean hasFailed;
 
     /// Who shuts Ratis down; null while nobody does. If an exception reaches the updater thread after the owner
-    /// has begun to close the server, that thread spins and the owner waits for it permanently. So only the first
-    /// of the two takes effect.
+    /// has begun to close the server, that thread spins and the owner waits for it permanently. So whichever comes
+    /// first wins: after the owner has begun, Ratis gets no exception; after an exception, the owner waits for
+    /// the shutdown that Ratis begins.
     private final AtomicReference<@Nullable Shutdown> shutdown = new AtomicReference<>();
 
     /// Whether the reader has failed during the owner's shutdown. The remaining entries are read at the next
@@ -233,7 +234,10 @@ final class RatisStateMachine extends BaseStateMachine {
         var directory = Objects.requireNonNull(storage.getSnapshotFile(applied.getTerm(), applied.getIndex())
                 .toPath()
                 .getParent());
-        var snapshot = reader.takeSnapshot();
+        var taken = new AtomicReference<byte @Nullable []>();
+        stopOnFailure(() -> taken.set(reader.takeSnapshot()), e -> "no snapshot can be made: " + e.getMessage());
+        var snapshot = taken.get();
+        if (snapshot == null) return RaftLog.INVALID_LOG_INDEX;
         storage.updateLatestSnapshot(RatisSnapshotFile.write(directory, applied, snapshot));
         bytesUntilSnapshot = Math.max(RatisConfig.BYTES_PER_SNAPSHOT, snapshot.length / 10);
         return applied.getIndex();
