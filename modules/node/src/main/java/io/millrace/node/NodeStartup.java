@@ -246,7 +246,9 @@ final class NodeStartup {
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
         BlockedLoops.watch(
-                loops, logDirectories::stallReason, () -> quorum.image().brokers().size() > 1);
+                loops,
+                logDirectories::stallReason,
+                () -> quorum.image().brokers().size() > 1);
         var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
         resources.push(() -> recoveryFiles.saveIfDiverged(quorum, quorum.image()));
         var recovery = new RecoveryParticipant(

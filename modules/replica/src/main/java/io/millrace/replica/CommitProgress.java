@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// Which records of a partition are committed: decides when its [HighWatermark] advances, and for how long an
 /// append waits for that. Belongs to the partition's loop.
 ///
-/// What holds after every method: `highWatermark <= log.durableEnd()`, so nothing is committed that this node could
-/// lose.
+/// What holds after every method: `highWatermark <= log.durableEnd()`, so nothing is committed that this node
+/// could lose.
 final class CommitProgress {
 
     private final Partition partition;

@@ -232,8 +232,8 @@ public final class DirectoryMoves {
         else giveUp(move, cause);
     }
 
-    /// Makes sure that the copy has nothing that the log does not have, which may have been truncated since the last
-    /// step.
+    /// Makes sure that the copy has nothing that the log does not have, which may have been truncated since the
+    /// last step.
     ///
     /// @return whether that is so already; otherwise the copy is truncated, and the move continues after that
     private boolean align(Move move, LogCopy logs, Partition partition) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Lets the idle partitions of a shard go dormant, and keeps dormant replicas up to date with the metadata
 /// (docs/decisions/0079). Belongs to the shard's loop.
 ///
-/// A leader goes dormant first, when its live followers have everything. A follower goes dormant after it has agreed
-/// to its leader's notice ([LeaderNotices]).
+/// A leader goes dormant first, when its live followers have everything. A follower goes dormant after it has
+/// agreed to its leader's notice ([LeaderNotices]).
 final class Dormancy {
 
     private static final long MIN_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);

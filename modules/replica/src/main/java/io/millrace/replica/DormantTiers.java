@@ -46,8 +46,8 @@ public final class DormantTiers extends ReplicaTiers {
                 : new BackupState(end, TransactionPosition.plain(end), List.of(), null);
     }
 
-    /// Whether a leader needs its log: for backups, or to find out if it [differs][PartitionTiers#differsFromStore]
-    /// from the store.
+    /// Whether a leader needs its log: for backups, or to find out if it
+    /// [differs][PartitionTiers#differsFromStore] from the store.
     boolean needsLog() {
         var summary = replica.summary();
         if (replication.remoteReader() != null && !summary.isPlain() && backupState == null) return true;

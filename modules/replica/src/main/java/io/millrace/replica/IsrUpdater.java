@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /// iteration go into one AlterIsr command; the next command is sent after the response to the last.
 final class IsrUpdater {
 
-    /// More changes of dormant partitions wait for the next command, so that the controller serves others in between.
+    /// More changes of dormant partitions wait for the next command, so that the controller serves others in
+    /// between.
     private static final int MAX_DORMANT_PER_COMMAND = 1_000;
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -86,8 +87,8 @@ final class IsrUpdater {
         if (isAcceptable && !replica.state().inSync().contains(follower.id())) request(replica, List.of(follower));
     }
 
-    /// Requests an ISR for a dormant leader. An earlier change that may still be applied is repeated instead: if the
-    /// partition wakes, its commits have to wait for every replica that may be added.
+    /// Requests an ISR for a dormant leader. An earlier change that may still be applied is repeated instead: if
+    /// the partition wakes, its commits have to wait for every replica that may be added.
     void request(DormantReplica replica, List<IsrMember> added) {
         var state = replica.state();
         var members = Stream.concat(

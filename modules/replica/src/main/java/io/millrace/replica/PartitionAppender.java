@@ -65,7 +65,11 @@ final class PartitionAppender implements PartitionExtension.Host {
         this.gate = new MirrorGate(partition, replication);
         this.extensions = new PartitionExtensions(replication.extensionFactories(), this);
         this.validator = new BatchValidator(
-                partition.topic(), replication.codecs(), replication.schemas(), replication.clock(), extensions::withhold);
+                partition.topic(),
+                replication.codecs(),
+                replication.schemas(),
+                replication.clock(),
+                extensions::withhold);
         this.validations = new ValidationQueue(replication, this::appendValidated);
         this.transactions = new PartitionTransactions(partition, this, lowestSequences, log, replication);
     }

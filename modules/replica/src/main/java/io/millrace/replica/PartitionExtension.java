@@ -15,11 +15,11 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// A feature that takes part in the appends of one partition, which knows nothing else about it. The methods are in
-/// the order in which a batch passes them; by default they change nothing.
+/// A feature that takes part in the appends of one partition, which knows nothing else about it. The methods are
+/// in the order in which a batch passes them; by default they change nothing.
 ///
-/// They are called for the batches of all topics, so they must neither allocate nor search where the feature is not
-/// in use. An extension belongs to the partition's loop, except for [#withhold]. See [Shards#setExtensions].
+/// They are called for the batches of all topics, so they must neither allocate nor search where the feature is
+/// not in use. An extension belongs to the partition's loop, except for [#withhold]. See [Shards#setExtensions].
 public interface PartitionExtension {
 
     /// Creates the extension for each partition that is opened.
@@ -59,8 +59,8 @@ public interface PartitionExtension {
         Promise<AppendResult> appendInOrder(
                 RecordBatch batch, AppendOptions options, Runnable release, boolean isStored);
 
-        /// `batch` is temporarily refused, so the producer will send it again. If it is the next in sequence, later
-        /// batches of the producer must not be appended before it.
+        /// `batch` is temporarily refused, so the producer will send it again. If it is the next in sequence,
+        /// later batches of the producer must not be appended before it.
         void expectRetry(RecordBatch batch);
     }
 

@@ -123,8 +123,8 @@ public final class PartitionReader {
     }
 
     /// Whether the result of a consumer's read at `offset` is certain. If not, it holds only if this node
-    /// [is still the leader][Partition#isStillLeader]: the consumer may have read records of a new leader that this
-    /// node does not know of yet.
+    /// [is still the leader][Partition#isStillLeader]: the consumer may have read records of a new leader that
+    /// this node does not know of yet.
     public boolean isCertain(ReadResult.Done result, long offset) {
         if (!partition.isLeader() || offset < partition.logStartOffset()) return true;
         return switch (result) {
@@ -134,8 +134,8 @@ public final class PartitionReader {
         };
     }
 
-    /// The disk look-up that the fetch after the last read will need. Run it on a file thread in the meantime, then
-    /// pass it to [#completeLookup] or release it.
+    /// The disk look-up that the fetch after the last read will need. Run it on a file thread in the meantime,
+    /// then pass it to [#completeLookup] or release it.
     public Optional<ColdLookup> nextColdLookup() {
         return partition.isOffline() ? Optional.empty() : log.reader().nextLookup();
     }

@@ -129,8 +129,7 @@ final class ReplicaRole {
             partition.refuseAllWaiters(
                     new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node does not lead the partition any more"));
             if (leadership.state().hasLeader() && replication.mayFollow(partition)) {
-                followerState =
-                        new FollowerState(partition, log, leadership, purgeCheck, replication);
+                followerState = new FollowerState(partition, log, leadership, purgeCheck, replication);
             }
         }
         replication.onEpochStart(partition);
@@ -182,8 +181,7 @@ final class ReplicaRole {
     /// Applies a leader's fetch response; its bytes are not needed any more when this returns.
     Follower.Action onFetched(FetchedPartition fetched, int maxBytes) {
         var follower = followerState;
-        if (follower == null)
-            return new Follower.Action.Backoff("this node does not follow the partition any more");
+        if (follower == null) return new Follower.Action.Backoff("this node does not follow the partition any more");
         try {
             var action = follower.applyFetched(fetched, maxBytes);
             log.write();

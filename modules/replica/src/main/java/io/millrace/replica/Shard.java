@@ -346,8 +346,8 @@ public final class Shard {
         }
     }
 
-    /// Applies the state of new or changed partitions. There may be thousands of others in the topic, which are not
-    /// looked at: an image often changes only one.
+    /// Applies the state of new or changed partitions. There may be thousands of others in the topic, which are
+    /// not looked at: an image often changes only one.
     private void updatePartitions(Topic topic, IntStream indexes) {
 
         indexes.forEach(index -> {

@@ -106,8 +106,8 @@ final class ShardReplication implements ValidationQueue.Threads {
         this.shards = shards;
         this.remoteLogs = new RemoteLogUpdater(context, loop, image);
         this.truncator = truncator;
-        this.fetchers = new ReplicaFetchers(
-                loop, context, image, () -> shards.get().catchUpThrottle());
+        this.fetchers =
+                new ReplicaFetchers(loop, context, image, () -> shards.get().catchUpThrottle());
         this.corruptReplicas = new CorruptReplicas(context, loop);
         this.truncationGuard = new TruncationGuard(context, loop, image);
         this.unopenedReplicas = new UnopenedReplicas(context, loop, image);
@@ -221,8 +221,8 @@ final class ShardReplication implements ValidationQueue.Threads {
         return Shards.execute(loop, task);
     }
 
-    /// How long this loop has been replicating. Long pauses of this process do not count, so that followers are not
-    /// found lagging because of them.
+    /// How long this loop has been replicating. Long pauses of this process do not count, so that followers are
+    /// not found lagging because of them.
     long runningNs() {
         return isTicking ? runningNs + Math.min(clock().monotonicNs() - lastTickNs, 2 * CHECK_INTERVAL_NS) : runningNs;
     }
@@ -305,7 +305,8 @@ final class ShardReplication implements ValidationQueue.Threads {
         return notices;
     }
 
-    /// Lets a dormant leader confirm its new partition, or ask the followers outside the ISR whether they have its log.
+    /// Lets a dormant leader confirm its new partition, or ask the followers outside the ISR whether they have its
+    /// log.
     void completeIsr(DormantReplica replica) {
         isrUpdater.forgetOutdated(replica);
         if (!replica.isLeader()) return;
@@ -360,7 +361,8 @@ final class ShardReplication implements ValidationQueue.Threads {
         return false;
     }
 
-    /// Whether this node is [cut off][io.millrace.replica.context.Peers#isCutOff], and another node may lead this partition.
+    /// Whether this node is [cut off][io.millrace.replica.context.Peers#isCutOff], and another node may lead this
+    /// partition.
     boolean isCutOff(PartitionState partition) {
         return context.peers().isCutOff() && partition.replicas().size() > 1;
     }

@@ -52,8 +52,8 @@ public final class Shards {
         return isStopping;
     }
 
-    /// Sets the extensions that every partition gets when it is opened. Called once, before the loops get the first
-    /// image.
+    /// Sets the extensions that every partition gets when it is opened. Called once, before the loops get the
+    /// first image.
     public void setExtensions(List<PartitionExtension.Factory> factories) {
         this.extensionFactories = List.copyOf(factories);
     }
@@ -72,13 +72,14 @@ public final class Shards {
         return remoteReaders == null ? null : remoteReaders.of(ofLoop(loop));
     }
 
-    /// Sets the in-process client of each loop, with which this node sends requests to itself. Called once, before the
-    /// loops get the first image.
+    /// Sets the in-process client of each loop, with which this node sends requests to itself. Called once, before
+    /// the loops get the first image.
     public void setLocalClient(Function<Shard, BrokerClient> localClient) {
         this.localClient = localClient;
     }
 
-    /// The client with which a loop sends requests to this node. It responds to nothing before the node has started.
+    /// The client with which a loop sends requests to this node. It responds to nothing before the node has
+    /// started.
     public BrokerClient localClient(Shard shard) {
         return localClient.apply(shard);
     }

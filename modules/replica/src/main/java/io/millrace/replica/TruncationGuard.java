@@ -80,8 +80,8 @@ final class TruncationGuard {
         return Math.max(partition.highWatermark(), Math.min(compactedEnd, partition.logEndOffset()));
     }
 
-    /// Whether the leader was chosen without this replica and without proof. Then records above the high watermark of
-    /// this replica may be committed: after a crash, it is a few seconds old.
+    /// Whether the leader was chosen without this replica and without proof. Then records above the high watermark
+    /// of this replica may be committed: after a crash, it is a few seconds old.
     static boolean hasMissedComparison(Partition partition) {
         int nodeId = partition.leadership().nodeId();
         return partition.state().verification().uncompared().contains(nodeId);

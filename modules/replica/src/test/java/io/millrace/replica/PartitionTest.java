@@ -262,7 +262,8 @@ class PartitionTest extends ReplicaTest {
         assertEquals(new Appended(new OffsetRange(0, 3), -1, 0, firstMs + 2), repeated.value());
     }
 
-    /// A producer that waits for an old leader sends later batches to the new one, and repeats the first ones at last.
+    /// A producer that waits for an old leader sends later batches to the new one, and repeats the first ones at
+    /// last.
     @Test
     void aBatchThatIsRepeatedLateIsAppendedOnce() throws IOException {
         var partition = fixture.orders();

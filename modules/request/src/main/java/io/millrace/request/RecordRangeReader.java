@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads records of a partition that this node leads. Belongs to the partition's loop, but a file thread parses the
-/// records if they are compressed, or more than a few.
+/// Reads records of a partition that this node leads. Belongs to the partition's loop, but a file thread parses
+/// the records if they are compressed, or more than a few.
 public final class RecordRangeReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordRangeReader.class);

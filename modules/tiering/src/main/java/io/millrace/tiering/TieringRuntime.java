@@ -43,7 +43,8 @@ public final class TieringRuntime {
     private final PerShard<ShardTiering> partitions;
     private final DeletedTopics deletedTopics;
 
-    /// For how long a topic has been reserved. Written by the first loop, read by the thread that collects metrics.
+    /// For how long a topic has been reserved. Written by the first loop, read by the thread that collects
+    /// metrics.
     private volatile long restoreTicks;
 
     /// Nothing is sent to the store before the first metadata arrives.

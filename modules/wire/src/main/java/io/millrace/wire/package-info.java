@@ -10,7 +10,8 @@
 ///
 /// The package `record` reads and rewrites batches, and `library` lets its codecs load their native libraries.
 /// [BuildInfo] has the version and the commit of this program, for nodes and the command line. [PrivateTag] lists
-/// what Millrace adds to Kafka's messages, and the package `operation` declares the tags that are whole operations.
+/// what Millrace adds to Kafka's messages, and the package `operation` declares the tags that are whole
+/// operations.
 ///
 /// Read [Request] first, then [ResponseWriter]. The generated classes are internal to kafka-clients. Its version
 /// is therefore pinned, and `ModuleRules` lists the modules that may use them.

@@ -35,8 +35,8 @@ final class WaitingFetch {
 
     private static final long NS_PER_MS = 1_000_000;
 
-    /// The most bytes of records that a response has in memory for its views together, unless there are so many that
-    /// [#MIN_VIEW_BYTES] for each is more. Other records are sent from files.
+    /// The most bytes of records that a response has in memory for its views together, unless there are so many
+    /// that [#MIN_VIEW_BYTES] for each is more. Other records are sent from files.
     private static final int MAX_MEMORY_BYTES = 8 << 20;
 
     private static final int MIN_VIEW_BYTES = 16 << 10;

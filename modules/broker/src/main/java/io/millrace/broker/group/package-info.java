@@ -1,8 +1,8 @@
 /// # broker.group: groups and committed offsets
 ///
-/// Hosts the group coordinator ([GroupCoordinator]), and routes commands to it ([GroupCommandRouter]). The handlers
-/// of requests are in the package `api`, and the records of `__consumer_offsets` in `codec`. The rules of groups are
-/// in `io.millrace.coordinator.group`, not here.
+/// Hosts the group coordinator ([GroupCoordinator]), and routes commands to it ([GroupCommandRouter]). The
+/// handlers of requests are in the package `api`, and the records of `__consumer_offsets` in `codec`. The rules of
+/// groups are in `io.millrace.coordinator.group`, not here.
 ///
 /// - **Cluster metadata** [ImageClusterView] is the part that groups see.
 /// - **Background** [GroupTaskExecutor] runs long computations; [GroupLagMonitor] and [LagSeries] export lag.

@@ -2,7 +2,6 @@ package io.millrace.broker.txn;
 
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.metadata.layout.FieldReader;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

@@ -74,8 +74,8 @@ public final class TransactionCoordinator implements TxnCommandRouter {
                 token -> new TxnCommand.ListAll(token, Set.of(TxnState.PREPARE_COMMIT.kafkaName()), Set.of(), -1));
     }
 
-    /// Holds new commits back, and waits for the markers of earlier commits. Tasks between loops keep their order, so
-    /// a commit that has passed its gate reaches its coordinator before the wait begins.
+    /// Holds new commits back, and waits for the markers of earlier commits. Tasks between loops keep their order,
+    /// so a commit that has passed its gate reaches its coordinator before the wait begins.
     Promise<HeldCommits> holdCommits(Shard caller, long holdId) {
         return onAllGates(caller, gate -> gate.hold(holdId))
                 .flatMap(isHeld -> isHeld ? drains.of(caller).await() : Promise.completed(HeldCommits.NONE));

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /// OffsetFetch for topics with `retention.consumers`.
 public class FirstOffsetsTest {
     /// For tests whose topics do not have the setting.
-    public static final PartitionEnds NO_LOOKUPS = (_, partitions) -> fail("the start of " + partitions + " is looked up");
+    public static final PartitionEnds NO_LOOKUPS =
+            (_, partitions) -> fail("the start of " + partitions + " is looked up");
 
     private final InMemoryGroupCoordinator groups = new InMemoryGroupCoordinator();
     private PartitionEnds.End start = new PartitionEnds.End(Errors.NONE, 40);

@@ -31,7 +31,8 @@ public final class BlockedLoops {
     private final BooleanSupplier hasOtherBrokers;
     private boolean wereBlocked;
 
-    private BlockedLoops(EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
+    private BlockedLoops(
+            EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
         this.loops = loops;
         this.stallReason = stallReason;
         this.hasOtherBrokers = hasOtherBrokers;
@@ -40,7 +41,8 @@ public final class BlockedLoops {
     /// Starts to check the loops.
     ///
     /// @param stallReason which disk does not respond at the moment; empty if all respond
-    public static void watch(EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
+    public static void watch(
+            EventLoopGroup loops, Supplier<Optional<String>> stallReason, BooleanSupplier hasOtherBrokers) {
         loops.control().execute(new BlockedLoops(loops, stallReason, hasOtherBrokers)::check);
     }
 

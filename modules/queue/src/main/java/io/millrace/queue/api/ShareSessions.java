@@ -37,8 +37,8 @@ public final class ShareSessions {
     private final SessionLimits limits;
     private final SessionMemory memory;
 
-    /// Shared by all event loops: a member that reconnects may get to another loop, and its new session needs a larger
-    /// id nevertheless.
+    /// Shared by all event loops: a member that reconnects may get to another loop, and its new session needs a
+    /// larger id nevertheless.
     private final AtomicLong lastId;
 
     private final Map<Key, Entry> sessions = new HashMap<>();

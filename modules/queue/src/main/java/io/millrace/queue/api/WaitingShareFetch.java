@@ -28,8 +28,8 @@ final class WaitingShareFetch {
     /// When to try again if there is no memory for records of views.
     private static final long MEMORY_RETRY_NS = 20 * NS_PER_MS;
 
-    /// The most bytes of records in a response if there are views, because their records are in memory. The first batch
-    /// may exceed it.
+    /// The most bytes of records in a response if there are views, because their records are in memory. The first
+    /// batch may exceed it.
     private static final int MAX_VIEW_BYTES = 512 << 10;
 
     /// What the member got from a partition, or an error.

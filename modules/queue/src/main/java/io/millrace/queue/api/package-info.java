@@ -1,6 +1,7 @@
 /// # queue.api: the requests of a share group's members
 ///
-/// A request runs on the loop of its connection, and goes to the loops of its partitions ([WaitingShareFetch], [ShareAcknowledgements]).
+/// A request runs on the loop of its connection, and goes to the loops of its partitions ([WaitingShareFetch],
+/// [ShareAcknowledgements]).
 ///
 /// - **Responsible for** ShareFetch and ShareAcknowledge with their sessions, and the counts of deliveries.
 /// - **Not responsible for** which records a member gets (`queue.delivery`).

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The queues of one event loop: a [DelayQueue] for each partition of `__delayed_records` that belongs to the loop and
-/// is led by this node.
+/// The queues of one event loop: a [DelayQueue] for each partition of `__delayed_records` that belongs to the loop
+/// and is led by this node.
 final class DelayQueues {
 
     /// A queue ends when its log fails. Then the partition is opened again, perhaps without new metadata.

@@ -97,8 +97,8 @@ public final class DelayRuntime {
         return Optional.ofNullable(queues.of(owner).find(log));
     }
 
-    /// Starts the queues of partitions that this node leads now. Called on the shard's loop after the shard has applied
-    /// a new metadata image.
+    /// Starts the queues of partitions that this node leads now. Called on the shard's loop after the shard has
+    /// applied a new metadata image.
     public void onMetadataUpdate(Shard shard) {
         queues.of(shard).onMetadataUpdate();
     }

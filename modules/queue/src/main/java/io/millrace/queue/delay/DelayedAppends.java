@@ -37,8 +37,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The batches of a partition that had records to be delivered later, and those that their producers have sent after
-/// them. Belongs to the partition's loop.
+/// The batches of a partition that had records to be delivered later, and those that their producers have sent
+/// after them. Belongs to the partition's loop.
 ///
 /// The delayed records are stored elsewhere ([DelayedRecords]). Only then the rest of their batch is appended,
 /// which may be nothing but its offsets and sequence numbers. So an acknowledged record is in one of the two
@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. Records are stored only if the batch can be appended next. So what is stored has the sequence numbers that
 ///    the producer will use if it sends the batch again.
 ///
-/// Its size is limited by the memory for requests, which the batches hold until they are appended or refused, and by
-/// [DelayedRecordMemory].
+/// Its size is limited by the memory for requests, which the batches hold until they are appended or refused, and
+/// by [DelayedRecordMemory].
 public final class DelayedAppends implements PartitionExtension {
 
     private record Entry(RecordBatch batch, AppendOptions options, Runnable release, Promise<AppendResult> promise) {}
@@ -80,8 +80,8 @@ public final class DelayedAppends implements PartitionExtension {
     /// By producer id. None is empty.
     private final Map<Long, Queue> queues = new LinkedHashMap<>();
 
-    /// For each producer whose records are being stored, completes when that is done, also if they were refused in the
-    /// meantime.
+    /// For each producer whose records are being stored, completes when that is done, also if they were refused in
+    /// the meantime.
     private final Map<Long, Promise<Boolean>> stores = new HashMap<>();
 
     private DelayedAppends(
@@ -289,8 +289,8 @@ public final class DelayedAppends implements PartitionExtension {
                 && withheld.stream().allMatch(DueTime::isCancellation);
     }
 
-    /// When the marker is committed in this partition, the delayed records of the transaction get the same outcome.
-    /// The result is `NONE` when that is committed, too.
+    /// When the marker is committed in this partition, the delayed records of the transaction get the same
+    /// outcome. The result is `NONE` when that is committed, too.
     @Override
     public Promise<Errors> endTransaction(TransactionEnd end, Promise<Errors> committed) {
         if (!host.config().hadDelays() || !mayHaveDelayedRecords(end)) return committed;

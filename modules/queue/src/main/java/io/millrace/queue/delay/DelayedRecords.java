@@ -31,8 +31,8 @@ interface DelayedRecords {
     /// @return `NONE` when that is committed
     Promise<Errors> endTransaction(Shard caller, PartitionId target, TransactionEnd end);
 
-    /// Whether a partition of `__delayed_records` that this node leads takes no more records for now. On the loop of
-    /// that partition.
+    /// Whether a partition of `__delayed_records` that this node leads takes no more records for now. On the loop
+    /// of that partition.
     boolean isFull(PartitionId log);
 
     /// The size of the records that wait in such a partition, by the id of their topic; empty if another node

@@ -143,7 +143,8 @@ public final class PartitionDeliveries {
     }
 
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
-    public Promise<Errors> acknowledge(SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
+    public Promise<Errors> acknowledge(
+            SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
         var delivery = deliveries.get(key);
         if (delivery != null && delivery.isCurrent()) return delivery.acknowledge(session, acknowledgements);
         if (shard.replica(sourceId(key), key.partition()) instanceof DormantReplica dormant && dormant.isLeader())

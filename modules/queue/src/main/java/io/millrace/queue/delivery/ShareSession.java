@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The partitions from which a member of a share group fetches, kept between its requests to this node. Belongs
-/// to the loop of the member's connection, and ends with that. The loops of the partitions see who it is, and whether
-/// it has ended.
+/// to the loop of the member's connection, and ends with that. The loops of the partitions see who it is, and
+/// whether it has ended.
 public final class ShareSession {
 
     /// The id of all leases.
@@ -87,8 +87,8 @@ public final class ShareSession {
         return hasEnded;
     }
 
-    /// Must be called before the partitions release what the member has. Otherwise a request in progress could acquire
-    /// further records, which nothing would release.
+    /// Must be called before the partitions release what the member has. Otherwise a request in progress could
+    /// acquire further records, which nothing would release.
     public void end() {
         hasEnded = true;
     }

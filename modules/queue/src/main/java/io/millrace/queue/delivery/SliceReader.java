@@ -8,8 +8,8 @@ import io.millrace.replica.read.ReadContext;
 import io.millrace.replica.read.ReadResult;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Reads batches of a partition for a share group. What is not in memory is loaded by a file thread, if possible before
-/// it is needed: members wait for each response. Belongs to the loop of the partition.
+/// Reads batches of a partition for a share group. What is not in memory is loaded by a file thread, if possible
+/// before it is needed: members wait for each response. Belongs to the loop of the partition.
 final class SliceReader {
 
     /// How many times records are loaded from the disk before the read is tried again later.
@@ -96,8 +96,8 @@ final class SliceReader {
         return Promise.completed(new Result.Missing(new AcquireResult.Nothing(RETRY_DELAY_NS)));
     }
 
-    /// Records may be deleted while they are loaded. The next read begins after them: clients of share groups know no
-    /// error for that.
+    /// Records may be deleted while they are loaded. The next read begins after them: clients of share groups know
+    /// no error for that.
     private Promise<Result> missing(Errors code) {
         if (source.isReopening()) return retryLater();
         return switch (code) {

@@ -16,8 +16,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a share group may see of a partition: everything, or the records that its view shows. Belongs to the loop
-/// of the partition.
+/// Reads what a share group may see of a partition: everything, or the records that its view shows. Belongs to the
+/// loop of the partition.
 ///
 /// Members need no right to read the source of a view, so all that is delivered must be read here.
 final class VisibleRecords {

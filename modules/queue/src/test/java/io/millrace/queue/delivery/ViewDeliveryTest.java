@@ -61,8 +61,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Members `a` and `b` of a share group that consumes a view of `orders`. Every response is checked for records that
-/// the view does not show.
+/// Members `a` and `b` of a share group that consumes a view of `orders`. Every response is checked for records
+/// that the view does not show.
 class ViewDeliveryTest {
 
     private static final Uuid EU = new Uuid(5, 5);
@@ -294,8 +294,8 @@ class ViewDeliveryTest {
         other.releaseMemory();
     }
 
-    /// Batches of all codecs and sizes, of which the view shows nothing, some records or all. Members release some of
-    /// what they get, and sometimes the leader changes.
+    /// Batches of all codecs and sizes, of which the view shows nothing, some records or all. Members release some
+    /// of what they get, and sometimes the leader changes.
     @ParameterizedTest
     @CsvSource({"share.order, none", "share.order, key", "share.priority, true"})
     void everyRecordOfTheViewIsDelivered(String name, String value) throws IOException {

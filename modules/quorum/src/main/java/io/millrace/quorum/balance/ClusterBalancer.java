@@ -88,7 +88,8 @@ public final class ClusterBalancer {
     ///
     /// @param loadQuery asks them for their loads, by node id
     /// @param absences  for how long they have been down
-    public record NodeReports(Function<ClusterImage, Promise<Map<Integer, NodeLoad>>> loadQuery, NodeAbsences absences) {}
+    public record NodeReports(
+            Function<ClusterImage, Promise<Map<Integer, NodeLoad>>> loadQuery, NodeAbsences absences) {}
 
     /// Decides commands on this node.
     public interface CommandSink {

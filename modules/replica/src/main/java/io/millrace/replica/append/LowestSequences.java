@@ -56,8 +56,8 @@ public final class LowestSequences {
         return lowest != null && lowest.epoch() == batch.producerEpoch() && lowest.sequence() == batch.baseSequence();
     }
 
-    /// `batch` was refused because it may not be next. If it is retried without the earlier batch, the producer has
-    /// given that up, or it was a late duplicate; then `batch` takes its place.
+    /// `batch` was refused because it may not be next. If it is retried without the earlier batch, the producer
+    /// has given that up, or it was a late duplicate; then `batch` takes its place.
     public void onEarly(RecordBatch batch) {
         refused.computeIfPresent(
                 batch.producerId(),

@@ -23,8 +23,8 @@ public record TransactionEnd(
         return version >= FIRST_WITH_NEW_EPOCHS;
     }
 
-    /// The lowest epoch that the batches of this transaction did not have. Later transactions have it or a higher one
-    /// if it [#hasEpochPerTransaction].
+    /// The lowest epoch that the batches of this transaction did not have. Later transactions have it or a higher
+    /// one if it [#hasEpochPerTransaction].
     public int firstLaterEpoch() {
         return hasNewEpoch() ? producerEpoch : producerEpoch + 1;
     }

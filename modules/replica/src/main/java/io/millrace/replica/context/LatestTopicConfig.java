@@ -4,8 +4,8 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of the topic that was looked up last. The partitions of a topic are opened one after the other, and
-/// resolving its settings takes as long as the rest of that on the event loop. Belongs to that loop.
+/// The settings of the topic that was looked up last. The partitions of a topic are opened one after the other,
+/// and resolving its settings takes as long as the rest of that on the event loop. Belongs to that loop.
 public final class LatestTopicConfig {
 
     private final ShardContext context;

@@ -13,8 +13,8 @@ import java.util.List;
 /// reassignment adds. All shards of the node share it.
 ///
 /// Kafka's tools set a rate for the leader and one for the follower, and name the replicas that each applies to.
-/// The lower one counts, for all bytes. Replicas that they do not name share `replica.catchup.bytes.per.second`, which
-/// limits only the [FetchedBacklog].
+/// The lower one counts, for all bytes. Replicas that they do not name share `replica.catchup.bytes.per.second`,
+/// which limits only the [FetchedBacklog].
 public final class CatchUpThrottle {
 
     private final ByteRateLimiter byDefault = new ByteRateLimiter();
@@ -34,8 +34,7 @@ public final class CatchUpThrottle {
 
     /// In bytes per second; `Long.MAX_VALUE` if no limit was requested for this replica.
     private static long requestedRate(Follower follower, ClusterImage image, ConfigValues server) {
-        var topic = ConfigValues.of(
-                image.config(ConfigResource.topic(follower.topic())));
+        var topic = ConfigValues.of(image.config(ConfigResource.topic(follower.topic())));
         long rate = Long.MAX_VALUE;
         if (isNamed(topic, TopicSettings.FOLLOWER_THROTTLED, follower, follower.nodeId()))
             rate = server.get(ServerSettings.FOLLOWER_THROTTLED_RATE);
@@ -47,8 +46,7 @@ public final class CatchUpThrottle {
         return rate;
     }
 
-    private static boolean isNamed(
-            ConfigValues topic, ConfigKey<List<String>> setting, Follower follower, int node) {
+    private static boolean isNamed(ConfigValues topic, ConfigKey<List<String>> setting, Follower follower, int node) {
         if (!topic.isSet(setting.name())) return false;
         var replicas = topic.get(setting);
         return replicas.contains("*") || replicas.contains(follower.id().index() + ":" + node);

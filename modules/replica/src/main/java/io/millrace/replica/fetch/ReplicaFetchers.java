@@ -45,10 +45,7 @@ public final class ReplicaFetchers {
     /// @param image    supplies the current metadata image
     /// @param throttle supplies the one that all shards of the node share
     public ReplicaFetchers(
-            Loop loop,
-            ShardContext context,
-            Supplier<ClusterImage> image,
-            Supplier<CatchUpThrottle> throttle) {
+            Loop loop, ShardContext context, Supplier<ClusterImage> image, Supplier<CatchUpThrottle> throttle) {
         this.loop = loop;
         this.context = context;
         this.image = image;

@@ -202,8 +202,8 @@ public final class LeaderState {
         return true;
     }
 
-    /// Passes on the node id of each follower, and the longest wait for it since the last call in milliseconds. Outside
-    /// the ISR only demoted nodes count, for their probation: other replicas are expected to be behind.
+    /// Passes on the node id of each follower, and the longest wait for it since the last call in milliseconds.
+    /// Outside the ISR only demoted nodes count, for their probation: other replicas are expected to be behind.
     public void pollWaits(ClusterImage image, long nowNs, ObjLongConsumer<Integer> action) {
         for (var follower : followers) {
             var waitMs = follower.pollWaitMs(nowNs);

@@ -77,8 +77,8 @@ public record PartitionLeadership(int nodeId, PartitionState state, int minInSyn
         return state.inSync().size() >= minInSync;
     }
 
-    /// Whether the controller would add a follower to the ISR: its node may join, and is still in the broker epoch in
-    /// which it caught up.
+    /// Whether the controller would add a follower to the ISR: its node may join, and is still in the broker epoch
+    /// in which it caught up.
     public boolean accepts(ClusterImage image, int follower, long brokerEpoch) {
         return image.node(follower)
                 .filter(node -> node.epoch() == brokerEpoch
@@ -92,8 +92,8 @@ public record PartitionLeadership(int nodeId, PartitionState state, int minInSyn
         return state.inSync().contains(nodeId) || state.eligibleLeaders().contains(nodeId);
     }
 
-    /// Whether this replica has records already. They are expected if the cluster relies on them, and other replicas
-    /// could restore them. In the first leader epoch there may be no log yet.
+    /// Whether this replica has records already. They are expected if the cluster relies on them, and other
+    /// replicas could restore them. In the first leader epoch there may be no log yet.
     public EarlierRecords earlierRecords() {
         if (!isInSyncOrEligible()) return EarlierRecords.UNNEEDED;
         boolean isNew = epoch() == 0 || state.partitionEpoch() == 0;

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// fetches what it lacks. Belongs to the shard's loop.
 ///
 /// A failure that passes takes no records away. So this replica only hands over the leadership, and stays an
-/// eligible leader while too few others are in sync. After any other failure, its records count as lost. Before the
-/// cluster is at [ClusterLevel#LEADER_HANDOVER], they always do.
+/// eligible leader while too few others are in sync. After any other failure, its records count as lost. Before
+/// the cluster is at [ClusterLevel#LEADER_HANDOVER], they always do.
 ///
 /// Thousands of logs may fail together, and again at every retry. So there is one request at a time, for all of
 /// them.

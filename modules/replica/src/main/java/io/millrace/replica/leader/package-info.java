@@ -1,6 +1,7 @@
 /// # replica.leader: what the leader of a partition knows and asks the controller
 ///
-/// - **Responsible for** the progress of followers, the decisions about the ISR, and the requests with which a replica confirms or gives up its leadership.
+/// - **Responsible for** the progress of followers, the decisions about the ISR, and the requests with which a
+///   replica confirms or gives up its leadership.
 /// - **Not responsible for** logs: these classes see only offsets and metadata.
 /// - **Used by** `replica`.
 /// - **Thread** the shard's loop.

@@ -100,7 +100,8 @@ public final class CompactionScheduler {
 
     private Promise<Outcome> compact(Shard shard, PartitionId id, LogCleaner.Limits limits) {
         var partition = shard.partitionIfOpen(id.topicId(), id.index());
-        if (partition == null || !partition.maintenance().isIn(directory)) return Promise.completed(Outcome.LOG_CHANGED);
+        if (partition == null || !partition.maintenance().isIn(directory))
+            return Promise.completed(Outcome.LOG_CHANGED);
         return partition.maintenance().compact(directory.cleaner(), limits, context.codecs(), shard.loop());
     }
 

@@ -3,7 +3,6 @@ package io.millrace.replica.maintenance;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.log.scrub.LogScrubber.Outcome;
-import io.millrace.logdir.PartitionName;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.DormantReplica;
@@ -92,7 +91,8 @@ public final class ScrubScheduler {
     private boolean isDue(Replica replica) {
         return switch (replica) {
             case Partition partition ->
-                partition.maintenance().isIn(directory) && partition.maintenance().needsVerification(scrubber);
+                partition.maintenance().isIn(directory)
+                        && partition.maintenance().needsVerification(scrubber);
             case DormantReplica dormant -> dormant.needsVerificationIn(directory);
         };
     }

@@ -34,7 +34,8 @@ public final class RepeatedFetches {
     private final long[] lastNs = new long[OFFSETS];
     private final int[] counts = new int[OFFSETS];
 
-    /// The last report of each slot, whose offset another one may have replaced since. Empty until the first report.
+    /// The last report of each slot, whose offset another one may have replaced since. Empty until the first
+    /// report.
     private @Nullable Report[] reports = NO_REPORTS;
 
     private record Report(long offset, long atNs) {}

@@ -1,6 +1,7 @@
 /// # replica.read: who reads a partition, and what a read returns
 ///
-/// - **Responsible for** the values that pass between a reader and a partition, and noticing a reader that makes no progress.
+/// - **Responsible for** the values that pass between a reader and a partition, and noticing a reader that makes
+///   no progress.
 /// - **Not responsible for** finding the records (`PartitionReader`).
 /// - **Used by** `replica`, and every module that reads records.
 /// - **Thread** the partition's loop.

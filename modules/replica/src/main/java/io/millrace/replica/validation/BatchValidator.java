@@ -79,8 +79,7 @@ public final class BatchValidator {
     private final Clock clock;
     private final Withholder withholder;
 
-    public BatchValidator(
-            String topic, BatchCodecs codecs, RecordSchemas schemas, Clock clock, Withholder withholder) {
+    public BatchValidator(String topic, BatchCodecs codecs, RecordSchemas schemas, Clock clock, Withholder withholder) {
         this.topic = topic;
         this.codecs = codecs;
         this.schemas = schemas;

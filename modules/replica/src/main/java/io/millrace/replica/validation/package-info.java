@@ -1,9 +1,11 @@
 /// # replica.validation: checking a batch before it is appended
 ///
-/// A batch is checked against the format, the settings and the schemas of its topic. It may also be recompressed, or get the time of its arrival.
+/// A batch is checked against the format, the settings and the schemas of its topic. It may also be recompressed,
+/// or get the time of its arrival.
 ///
 /// - **Responsible for** the content of batches, and their order while other threads check them.
-/// - **Not responsible for** sequence numbers, transactions and leadership, which depend on the state of the partition.
+/// - **Not responsible for** sequence numbers, transactions and leadership, which depend on the state of the
+///   partition.
 /// - **Used by** `PartitionAppender`; features take part as a `PartitionExtension`.
 /// - **Thread** the partition's loop checks small batches, and file threads check the others.
 ///

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads a partition through a filter for one fetch: looks at one slice of the log after the other, and collects the
-/// records that match.
+/// Reads a partition through a filter for one fetch: looks at one slice of the log after the other, and collects
+/// the records that match.
 ///
 /// If whole batches match, they are sent from the file. Otherwise the records are collected in memory, as
 /// batches with their offsets, uncompressed unless they are large.
@@ -40,8 +40,8 @@ public final class FilteredRead {
     /// How much of the log is looked at in one step, unless a batch is larger.
     public static final int STEP_BYTES = 1 << 20;
 
-    /// Matching batches that follow each other are sent from the file if they have at least this size. Smaller ones
-    /// are copied, so that the following ones can be added.
+    /// Matching batches that follow each other are sent from the file if they have at least this size. Smaller
+    /// ones are copied, so that the following ones can be added.
     private static final int MIN_FILE_BYTES = 32 << 10;
 
     /// Enough for the control record at the end of the output.
@@ -261,9 +261,9 @@ public final class FilteredRead {
         }
     }
 
-    /// Nothing of a batch that is too large, or that its producer has sent malformed. An error would stop consumers
-    /// there for ever, and members of share groups cannot seek. What the disk has corrupted is an error: another
-    /// replica may have it intact.
+    /// Nothing of a batch that is too large, or that its producer has sent malformed. An error would stop
+    /// consumers there for ever, and members of share groups cannot seek. What the disk has corrupted is an error:
+    /// another replica may have it intact.
     private Selection select(RecordBatch batch, RecordScanner scanner, RecordSelector selector, TopicConfig config)
             throws IOException, MalformedRecords {
         try {

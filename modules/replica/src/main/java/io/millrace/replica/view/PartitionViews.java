@@ -49,8 +49,8 @@ public final class PartitionViews implements PartitionExtension {
         return partition.extension(PartitionViews.class);
     }
 
-    /// Where a consumer of a view goes on if it asks for `offset`. `retention.consumers` deletes hidden records that
-    /// the consumer may not have fetched, so a deleted offset is no error there.
+    /// Where a consumer of a view goes on if it asks for `offset`. `retention.consumers` deletes hidden records
+    /// that the consumer may not have fetched, so a deleted offset is no error there.
     public long resumeOffset(long offset) {
         return offset < 0 || host.config().consumers().isEmpty()
                 ? offset
@@ -69,7 +69,8 @@ public final class PartitionViews implements PartitionExtension {
             selections.onRead(read.filter(), context.clock().monotonicNs());
     }
 
-    /// Adds what is known of a slice without a look at its records: the leader remembers that for the last batches.
+    /// Adds what is known of a slice without a look at its records: the leader remembers that for the last
+    /// batches.
     ///
     /// @return whether that was anything; otherwise [#scan] has to look at the records
     public boolean addKnown(FilteredRead read, LogSlice slice, FilteredRead.Limit limit) throws IOException {
@@ -83,7 +84,8 @@ public final class PartitionViews implements PartitionExtension {
                 filter, offset, partition.leaderEpoch().orElseThrow());
     }
 
-    /// A task that looks for matching records in a slice. It blocks, and returns the result of [FilteredRead#scan].
+    /// A task that looks for matching records in a slice. It blocks, and returns the result of
+    /// [FilteredRead#scan].
     public Supplier<Errors> scan(FilteredRead read, LogSlice slice, FilteredRead.Limit limit) {
         var codecs = context.codecs();
         var config = host.config();

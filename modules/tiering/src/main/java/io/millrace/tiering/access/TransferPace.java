@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 /// Slows the uploads or the downloads of a node down while its commits suffer (docs/decisions/0019). Thread-safe.
 ///
-/// The rate halves after an interval with a slow commit, and grows after any other interval that has used it. It stays
-/// well above the rate of appends, so that uploads and a consumer still catch up. A node that appends
+/// The rate halves after an interval with a slow commit, and grows after any other interval that has used it. It
+/// stays well above the rate of appends, so that uploads and a consumer still catch up. A node that appends
 /// nothing has no limit.
 public final class TransferPace {
 
@@ -77,7 +77,8 @@ public final class TransferPace {
         this.suspensionEndNs = intervalStartNs;
     }
 
-    /// Lifts the limit for a moment. All transfers get faster, because an urgent transfer may be queued behind them.
+    /// Lifts the limit for a moment. All transfers get faster, because an urgent transfer may be queued behind
+    /// them.
     public synchronized void suspend() {
         suspensionEndNs = clock.monotonicNs() + SUSPENSION_NS;
     }

@@ -26,8 +26,8 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Puts the delayed records that a backup owes into this cluster's `__delayed_records`. Each batch has an offset in
-/// the copy as its sequence number, so the log recognizes what a second attempt stores again.
+/// Puts the delayed records that a backup owes into this cluster's `__delayed_records`. Each batch has an offset
+/// in the copy as its sequence number, so the log recognizes what a second attempt stores again.
 final class DelayedRestore {
 
     private static final BatchCompressor COMPRESSOR =

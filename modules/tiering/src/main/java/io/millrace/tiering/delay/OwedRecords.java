@@ -30,8 +30,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Finds the records of a [DelayLogCopy] that a restored cluster has to deliver: those that were waiting, and those
-/// whose delivery was not uploaded. Memory has one part, and a few bits per record, as on a leader.
+/// Finds the records of a [DelayLogCopy] that a restored cluster has to deliver: those that were waiting, and
+/// those whose delivery was not uploaded. Memory has one part, and a few bits per record, as on a leader.
 ///
 /// The first pass finds the last delivery that each partition has. The second replays the log without the later
 /// deliveries. The third returns the records.

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 /// record of 64 MiB, and the decoding of a record can take most of the heap. Two such tasks together would exhaust
 /// the heap.
 ///
-/// File threads wait for the lock, so its holder should not wait for a file thread. Event loops leave large records
-/// to file threads.
+/// File threads wait for the lock, so its holder should not wait for a file thread. Event loops leave large
+/// records to file threads.
 public final class LargeRecordLock {
 
     private static final ReentrantLock LOCK = new ReentrantLock();

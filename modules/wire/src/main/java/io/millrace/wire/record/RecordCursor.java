@@ -19,8 +19,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Goes through the records of a batch, and tells the offset and size of each before it takes memory for it. Kafka's
-/// iterators either allocate every record or none. One thread at a time may use it.
+/// Goes through the records of a batch, and tells the offset and size of each before it takes memory for it.
+/// Kafka's iterators either allocate every record or none. One thread at a time may use it.
 ///
 /// Like these iterators, it throws a `KafkaException` if the records are malformed.
 public final class RecordCursor implements AutoCloseable {
@@ -48,8 +48,8 @@ public final class RecordCursor implements AutoCloseable {
         this.input = new PushbackInputStream(decompressed, MAX_PREFIX_BYTES);
     }
 
-    /// The heap that the decompressor of a batch takes at once, unless that is always little. Some clients compress a
-    /// whole batch as one chunk of snappy.
+    /// The heap that the decompressor of a batch takes at once, unless that is always little. Some clients
+    /// compress a whole batch as one chunk of snappy.
     public static long bufferBytes(RecordBatch batch) {
         if (batch.compressionType() != CompressionType.SNAPPY) return 0;
         var copy = ByteBuffer.allocate(batch.sizeInBytes());

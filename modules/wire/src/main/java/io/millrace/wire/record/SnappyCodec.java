@@ -72,8 +72,8 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
         return chunk;
     }
 
-    /// Checks the sizes that the chunks claim, before snappy-java's stream reads them: it allocates that much first.
-    /// Needs no native library.
+    /// Checks the sizes that the chunks claim, before snappy-java's stream reads them: it allocates that much
+    /// first. Needs no native library.
     ///
     /// @return the largest size
     static long checkSizes(ByteBuffer compressed, int maxBytes) throws MalformedRecords {

@@ -74,7 +74,8 @@ final class TieringRun {
         return staysDown;
     }
 
-    /// An unclean election can lose records that were uploaded, but not committed. They stay until they are discarded.
+    /// An unclean election can lose records that were uploaded, but not committed. They stay until they are
+    /// discarded.
     void discardLostRecords(List<ClusterNode> nodes) {
         if (spec.mix() != TieredWorkloads.Mix.UNCLEAN_ELECTIONS
                 || bucket.keys(ObjectKeys.HOLDS).isEmpty()) return;

@@ -82,7 +82,8 @@ public final class PartitionCursor {
     /// @param nextOffset the offset to start at
     /// @param sendsEpoch whether to send the current leader epoch, as newer clients do, so that a node that
     ///                   does not lead in that epoch returns an error
-    public PartitionCursor(SimKafkaClient client, TopicHistory history, int partition, long nextOffset, boolean sendsEpoch) {
+    public PartitionCursor(
+            SimKafkaClient client, TopicHistory history, int partition, long nextOffset, boolean sendsEpoch) {
         this.client = client;
         this.history = history;
         this.partition = partition;
@@ -97,8 +98,8 @@ public final class PartitionCursor {
         return this;
     }
 
-    /// Whether the last poll went to a second leader of the same epoch. Without a quorum, a follower serves readers
-    /// in place of its leader; when the quorum is back it reports its own, older high watermark.
+    /// Whether the last poll went to a second leader of the same epoch. Without a quorum, a follower serves
+    /// readers in place of its leader; when the quorum is back it reports its own, older high watermark.
     boolean isLeaderInDoubt() {
         return isLeaderInDoubt;
     }

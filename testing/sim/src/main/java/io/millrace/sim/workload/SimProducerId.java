@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param transactionalId null for a producer without transactions
 /// @param produceVersion  the Produce API version: from 12 on, the first batch adds its partition to the
 ///                        transaction, and each transaction has its own producer epoch
-public record SimProducerId(long producerId, short epoch, @Nullable String transactionalId, short produceVersion) {
+public record SimProducerId(
+        long producerId, short epoch, @Nullable String transactionalId, short produceVersion) {
 
     private static final short CURRENT_PRODUCE = 13;
     private static final short FIRST_WITH_EPOCH_PER_TRANSACTION = 12;

@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Writes and deletes keys of a compacted topic for one client, one batch at a time. The keys drift, so the last record
-/// of a key stays the last, and what a replica has missed is not overwritten.
+/// Writes and deletes keys of a compacted topic for one client, one batch at a time. The keys drift, so the last
+/// record of a key stays the last, and what a replica has missed is not overwritten.
 public final class TableWriter {
 
     private static final int RESPONSE_TIMEOUT_MS = 1_500;

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Writes one record after the other to a partition with `acks=all`, and checks the [WriteDeadlines]. Like a client
-/// with default settings, it waits long for a node that holds its request.
+/// Writes one record after the other to a partition with `acks=all`, and checks the [WriteDeadlines]. Like a
+/// client with default settings, it waits long for a node that holds its request.
 public final class TimedWrites implements Workload {
 
     private static final int REQUEST_TIMEOUT_MS = 30_000;

@@ -24,7 +24,11 @@ class MutationTest {
                         "durableEnd",
                         new CallInstead("writtenEnd")),
                 new Mutation(
-                        "acknowledge before the sync", "R1", "logdir.commit.CommitWriter", "commit", new RemoveCall("sync")),
+                        "acknowledge before the sync",
+                        "R1",
+                        "logdir.commit.CommitWriter",
+                        "commit",
+                        new RemoveCall("sync")),
                 new Mutation(
                         "do not sync segments that are not in the write-ahead log",
                         "R1 R13",

@@ -36,8 +36,8 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterS
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// AlterShareGroupOffsets, version 0: sets where a share group without members continues. The group is created if it
-/// does not exist.
+/// AlterShareGroupOffsets, version 0: sets where a share group without members continues. The group is created if
+/// it does not exist.
 public final class AlterShareGroupOffsetsHandler
         implements ApiHandler<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData> {
 
@@ -52,8 +52,8 @@ public final class AlterShareGroupOffsetsHandler
         this.states = states;
     }
 
-    /// First the group coordinator learns for which partitions the group has state, so that this state can be found
-    /// and deleted later.
+    /// First the group coordinator learns for which partitions the group has state, so that this state can be
+    /// found and deleted later.
     @Override
     public Promise<AlterShareGroupOffsetsResponseData> handle(
             RequestContext context, AlterShareGroupOffsetsRequestData request) {

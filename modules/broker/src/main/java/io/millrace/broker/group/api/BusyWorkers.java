@@ -64,7 +64,8 @@ public final class BusyWorkers {
                 });
     }
 
-    /// All partitions of the group if workers are known to hold records, since they take records of any; else none.
+    /// All partitions of the group if workers are known to hold records, since they take records of any; else
+    /// none.
     Promise<PartitionSet> partitionsOf(Shard caller, String group) {
         return groups.submit(caller, group, token -> new FindShareState(token, group))
                 .flatMap(response -> response instanceof ShareStateFound(var partitions)

@@ -34,8 +34,8 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// DescribeShareGroupOffsets, versions 0 and 1: how far share groups are in their partitions, and since version 1 their
-/// lag. The start offset of a partition that the group has never read is -1.
+/// DescribeShareGroupOffsets, versions 0 and 1: how far share groups are in their partitions, and since version 1
+/// their lag. The start offset of a partition that the group has never read is -1.
 public final class DescribeShareGroupOffsetsHandler
         implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
 
@@ -133,8 +133,8 @@ public final class DescribeShareGroupOffsetsHandler
         return all;
     }
 
-    /// The state of each partition where the group has a start offset. A state that cannot be read counts as missing,
-    /// as in Kafka.
+    /// The state of each partition where the group has a start offset. A state that cannot be read counts as
+    /// missing, as in Kafka.
     private Promise<Map<PartitionId, SummaryResult.Found>> readStates(
             RequestContext context,
             String group,

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
-/// Tells whether stored locks are still held. A lock ends by the wall clock, which may be set back. So it also ends
-/// when it has been seen unchanged for its whole length. Shared by the event loops.
+/// Tells whether stored locks are still held. A lock ends by the wall clock, which may be set back. So it also
+/// ends when it has been seen unchanged for its whole length. Shared by the event loops.
 final class LockSightings {
 
     /// The oldest sighting is forgotten then, which only prolongs its lock.

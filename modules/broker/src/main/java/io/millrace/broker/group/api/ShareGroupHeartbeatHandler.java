@@ -21,8 +21,8 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// ShareGroupHeartbeat, version 1: with this one request members of a share group (KIP-932) join, leave, change their
-/// subscription and learn which partitions they read.
+/// ShareGroupHeartbeat, version 1: with this one request members of a share group (KIP-932) join, leave, change
+/// their subscription and learn which partitions they read.
 public final class ShareGroupHeartbeatHandler
         implements ApiHandler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
 

@@ -126,8 +126,8 @@ class ShareGroupRecordCodecTest {
                 new ShareGroupStatePartitionMetadata("g", null));
     }
 
-    /// Both codecs write the same key, and each reads the value of the other. The values' bytes may differ: the order
-    /// of topics is not defined.
+    /// Both codecs write the same key, and each reads the value of the other. The values' bytes may differ: the
+    /// order of topics is not defined.
     private void assertSame(CoordinatorRecord theirs, ShareGroupRecord ours) {
         var written = GroupRecordCodec.encode(ours, 99);
         var key = written.key();

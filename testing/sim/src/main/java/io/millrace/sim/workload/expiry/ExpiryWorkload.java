@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/// The clients of a run with short [Timers]: they use a compacted topic as a table, in transactions and without, and
-/// commit offsets for it. Whether its replicas agree is checked by the cluster's observer.
+/// The clients of a run with short [Timers]: they use a compacted topic as a table, in transactions and without,
+/// and commit offsets for it. Whether its replicas agree is checked by the cluster's observer.
 public final class ExpiryWorkload implements Workload {
 
     private static final int REPLICAS = 3;

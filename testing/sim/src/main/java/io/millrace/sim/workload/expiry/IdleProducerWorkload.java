@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// An idempotent producer of one partition that is sometimes idle until its state has expired there, and sometimes
-/// repeats its last batch. Until the state may have expired, a repeated batch is recognised (P2), and the next batch
-/// accepted (P3). Afterwards the producer goes on with a new id if it must, as Kafka's clients do.
+/// repeats its last batch. Until the state may have expired, a repeated batch is recognised (P2), and the next
+/// batch accepted (P3). Afterwards the producer goes on with a new id if it must, as Kafka's clients do.
 final class IdleProducerWorkload implements Workload {
 
     private static final int INIT_PRODUCER_ID = 4;

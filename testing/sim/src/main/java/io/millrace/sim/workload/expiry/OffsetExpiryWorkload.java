@@ -22,8 +22,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Commits one offset for group after group, deletes some of the groups, and watches the others expire (G3). An offset
-/// is there until its retention has passed, is gone at the end, and never comes back.
+/// Commits one offset for group after group, deletes some of the groups, and watches the others expire (G3). An
+/// offset is there until its retention has passed, is gone at the end, and never comes back.
 final class OffsetExpiryWorkload implements Workload {
 
     private static final int OFFSET_COMMIT = 8;

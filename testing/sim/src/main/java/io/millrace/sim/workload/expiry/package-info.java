@@ -1,6 +1,7 @@
 /// # sim.workload.expiry: simulated clients whose state expires
 ///
-/// Producers, transactions and offsets that are idle for longer than the timers of a run. One thread runs the whole simulation.
+/// Producers, transactions and offsets that are idle for longer than the timers of a run. One thread runs the
+/// whole simulation.
 ///
 /// Read [ExpiryWorkload] first.
 @NullMarked

@@ -79,8 +79,8 @@ abstract class SimGroupMember {
     }
 
     /// Whether the coordinator may take this id and epoch for the current ones, although another member owns the
-    /// partition. It does not know of a crash, and a member that has revoked the partition stays in its epoch if it
-    /// has to revoke more.
+    /// partition. It does not know of a crash, and a member that has revoked the partition stays in its epoch if
+    /// it has to revoke more.
     boolean mayBeCurrent(String id, int memberEpoch, int partition) {
         if (id.equals(memberId) && memberEpoch == epoch) return true;
         return id.equals(lastCrash.memberId())

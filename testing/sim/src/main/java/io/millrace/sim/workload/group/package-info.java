@@ -1,6 +1,7 @@
 /// # sim.workload.group: simulated consumer groups
 ///
-/// Members of both rebalance protocols, groups that copy a topic exactly once, and the checks of their assignments and offsets. One thread runs the whole simulation.
+/// Members of both rebalance protocols, groups that copy a topic exactly once, and the checks of their assignments
+/// and offsets. One thread runs the whole simulation.
 ///
 /// Read [ConsumerGroupWorkload] first, then [GroupChecker].
 @NullMarked

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Checks what all members of a share group see of a topic: a record has one holder at a time (S1), none is skipped
-/// or delivered too often (S2), and what was confirmed is not taken back (S3). After a reset of the group's offsets,
-/// another instance checks what its next members see.
+/// Checks what all members of a share group see of a topic: a record has one holder at a time (S1), none is
+/// skipped or delivered too often (S2), and what was confirmed is not taken back (S3). After a reset of the
+/// group's offsets, another instance checks what its next members see.
 final class ShareGroupChecker {
 
     /// A node may process a request for so long after the client has given it up.
@@ -58,8 +58,8 @@ final class ShareGroupChecker {
 
     private long deliveryCount;
 
-    /// Whether the group's offsets are being reset, or were. The last requests of its former members may arrive after
-    /// that: acknowledgements are refused then, and fetches get records that were finished before.
+    /// Whether the group's offsets are being reset, or were. The last requests of its former members may arrive
+    /// after that: acknowledgements are refused then, and fetches get records that were finished before.
     private boolean isResetting;
 
     /// The checker for the time after the reset, and since when it applies; null before.
@@ -144,7 +144,8 @@ final class ShareGroupChecker {
         return lastDeliveries.get(partition);
     }
 
-    /// A former member that was paused during the reset may fetch once more, and finish those records as it leaves.
+    /// A former member that was paused during the reset may fetch once more, and finish those records as it
+    /// leaves.
     void onAcknowledging(List<ShareAcknowledgement> sent, SimShareSession session, long nowNs) {
         for (var each : sent) {
             record(each.partition(), each.offset()).onAcknowledging(each, session, nowNs);

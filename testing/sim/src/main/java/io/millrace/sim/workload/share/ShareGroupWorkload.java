@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A share group that processes a topic. Its members join, leave with or without a request, reconnect and pause. An
-/// administrator observes how far the group is, and may reset its offsets once.
+/// A share group that processes a topic. Its members join, leave with or without a request, reconnect and pause.
+/// An administrator observes how far the group is, and may reset its offsets once.
 public final class ShareGroupWorkload implements Workload {
 
     private static final int MIN_MEMBERS = 2;

@@ -6,7 +6,8 @@ import io.millrace.sim.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A topic with share groups. They are configured first, because a node that has the topic must know where they begin.
+/// A topic with share groups. They are configured first, because a node that has the topic must know where they
+/// begin.
 public final class ShareTopicWorkload implements Workload {
 
     private final List<ShareGroupAdmin> groups;

@@ -5,11 +5,11 @@ import io.millrace.sim.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the members of a share group saw of one record. Checks that one of them has it at a time (S1), and that it is
-/// not delivered after its end was confirmed (S3).
+/// What the members of a share group saw of one record. Checks that one of them has it at a time (S1), and that it
+/// is not delivered after its end was confirmed (S3).
 ///
-/// Responses arrive late and in any order. But as long as one leader delivers a record, the number of each delivery is
-/// higher than that of the one before.
+/// Responses arrive late and in any order. But as long as one leader delivers a record, the number of each
+/// delivery is higher than that of the one before.
 final class SharedRecord {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -119,8 +119,8 @@ final class SharedRecord {
         }
     }
 
-    /// Whether the record may have been final at `ns`: somebody has accepted or rejected it, or it was delivered too
-    /// often.
+    /// Whether the record may have been final at `ns`: somebody has accepted or rejected it, or it was delivered
+    /// too often.
     ///
     /// @param unseenDeliveries how many fetches may have got it whose responses did not arrive
     boolean mayBeFinalAt(long ns, long unseenDeliveries) {

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// A member of a share group (KIP-932). It learns its partitions with heartbeats, and has a [SimShareSession] with each
-/// node that leads some of them. Runs on the client's event loop.
+/// A member of a share group (KIP-932). It learns its partitions with heartbeats, and has a [SimShareSession] with
+/// each node that leads some of them. Runs on the client's event loop.
 final class SimShareMember {
 
     private static final int MAX_ROUTE_INTERVAL_MS = 500;

@@ -26,8 +26,8 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /// The share session of a member with one node. It fetches from the partitions that the node leads, processes the
-/// records for some time, and acknowledges them, one request after the other. A session that has ended does not begin
-/// again.
+/// records for some time, and acknowledges them, one request after the other. A session that has ended does not
+/// begin again.
 final class SimShareSession {
 
     private static final int VERSION = 2;

@@ -45,7 +45,8 @@ public final class TxnProducer {
     /// @param response        null when there was an error
     /// @param requestNs       when the last request was sent
     /// @param mayHaveExecuted whether an earlier attempt had no response, so that it may have been executed
-    public record CoordinatorResponse<T>(Errors code, @Nullable T response, long requestNs, boolean mayHaveExecuted) {}
+    public record CoordinatorResponse<T>(
+            Errors code, @Nullable T response, long requestNs, boolean mayHaveExecuted) {}
 
     private final SimKafkaClient client;
     private final TransactionalIdOwner idOwner;
