@@ -6,6 +6,7 @@ import static io.millrace.broker.access.AccessCheck.joined;
 
 import io.millrace.model.access.Operation;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.operation.DeadLetterTopicOperation;
 import java.util.List;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
@@ -49,6 +50,7 @@ final class ShareGroupChecks {
     static final AccessCheck<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData> ALTER_OFFSETS =
             GroupChecks.<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData>ofMember(
                             AlterShareGroupOffsetsRequestData::groupId)
+                    .then(AccessCheck.requires(ShareGroupChecks::checkDeadLetterCreation))
                     .then(forEach(
                             AlterShareGroupOffsetsRequestData::topics,
                             (context, topic) -> context.access().allowsForTopic(Operation.READ, topic.topicName()),
@@ -80,6 +82,15 @@ final class ShareGroupChecks {
                             }));
 
     private ShareGroupChecks() {}
+
+    /// A refused topic has its errors in its partitions. The request that creates a dead-letter topic names no
+    /// partitions, so it must be refused as a whole, or the response would look like a success.
+    private static Errors checkDeadLetterCreation(RequestContext context, AlterShareGroupOffsetsRequestData request) {
+        if (!DeadLetterTopicOperation.DEAD_LETTER_TOPIC.isIn(request)) return Errors.NONE;
+        boolean mayRead = request.topics().stream()
+                .allMatch(topic -> context.access().allowsForTopic(Operation.READ, topic.topicName()));
+        return errorUnless(mayRead, Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
 
     private static AlterShareGroupOffsetsResponseTopic refusal(
             RequestContext context, AlterShareGroupOffsetsRequestTopic topic) {
