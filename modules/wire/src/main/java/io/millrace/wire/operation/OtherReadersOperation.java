@@ -24,6 +24,10 @@ public final class OtherReadersOperation
 
     private static final int MIN_BYTES = 2 + 2 * Integer.BYTES;
 
+    /// Enough for two of the longest strings that Kafka's requests can have. A larger question is refused before
+    /// it is decoded, because a request keeps its question while it waits in a queue.
+    private static final int MAX_QUESTION_BYTES = 64 << 10;
+
     /// @param queue empty if every group counts
     public record Question(String topic, String queue) {}
 
@@ -57,7 +61,10 @@ public final class OtherReadersOperation
 
     @Override
     public Question readRequest(ListGroupsRequestData request) {
-        var names = UTF_8.decode(contents(request)).toString().split(" ", 2);
+        var contents = contents(request);
+        if (contents.remaining() > MAX_QUESTION_BYTES)
+            throw new IllegalArgumentException("the names in the question are too long");
+        var names = UTF_8.decode(contents).toString().split(" ", 2);
         if (names.length != 2) throw new IllegalArgumentException("the question must name a topic and a queue");
         return new Question(names[0], names[1]);
     }
