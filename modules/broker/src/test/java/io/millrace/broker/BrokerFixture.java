@@ -62,7 +62,13 @@ public final class BrokerFixture extends ShardFixture {
 
     ApiTable table(@Nullable AccessRules accessRules, GroupCoordinator groups, TransactionCoordinator transactions)
             throws IOException {
-        return new ApiTable(new BrokerContext(
+        return new ApiTable(brokerContext(accessRules, groups, transactions));
+    }
+
+    BrokerContext brokerContext(
+            @Nullable AccessRules accessRules, GroupCoordinator groups, TransactionCoordinator transactions)
+            throws IOException {
+        return new BrokerContext(
                 shardContext,
                 shards,
                 quorum,
@@ -87,7 +93,7 @@ public final class BrokerFixture extends ShardFixture {
                 TOKEN_SECRETS,
                 LoggerLevels.NONE,
                 NodeSettingsCheck.NONE,
-                Uuid::randomUuid));
+                Uuid::randomUuid);
     }
 
     /// For topics without splits.

@@ -9,23 +9,36 @@ import com.sun.management.ThreadMXBean;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.operation.Audit;
 import io.millrace.broker.operation.OperationRow;
+import io.millrace.client.operation.ActivityOperation;
 import io.millrace.client.operation.LinkOperation;
 import io.millrace.client.operation.OwnerQueryOperation;
+import io.millrace.link.query.LinkQuery;
+import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.activity.ClientQuery;
+import io.millrace.model.delay.DelayedAnswer;
+import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.request.ApiMetrics;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.TestConnection;
 import io.millrace.request.TestFrame;
+import io.millrace.tiering.cut.CutRequest;
 import io.millrace.wire.PrivateTag;
 import io.millrace.wire.Request;
+import io.millrace.wire.operation.DeadLetterTopicOperation;
+import io.millrace.wire.operation.OtherReadersOperation;
 import io.millrace.wire.operation.PrivateOperation;
 import io.millrace.wire.operation.TopicUseOperation;
 import java.io.IOException;
@@ -33,6 +46,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -40,8 +54,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -55,6 +71,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends every row of the table well-formed, malformed and without permission. To see whether a handler runs, the
 /// request goes to a copy of its row whose handler only records the question.
@@ -112,6 +130,15 @@ class OperationTableTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {LinkRequest.class, StorageQuery.class, LinkQuery.class, CutRequest.class})
+    void everyKindOfQuestionHasASample(Class<?> question) {
+        for (var kind : kindsOf(question))
+            assertTrue(
+                    OperationSample.ALL.stream().anyMatch(sample -> kind.isInstance(sample.question())),
+                    "add a sample of " + kind.getName() + " to OperationSample");
+    }
+
     @Test
     void theHandlerGetsTheQuestionOfANode() {
         for (var sample : OperationSample.ALL)
@@ -159,35 +186,73 @@ class OperationTableTest {
         assertTrue(send(Sender.NODE, request).errors().contains(Errors.INVALID_REQUEST));
     }
 
+    /// A waiting request keeps its decoded question, which no limit of memory counts.
     @Test
-    void theHandlerRunsOnlyWithPermission() {
-        for (var sample : OperationSample.ALL) {
-            replaceAcls(List.of());
-            boolean isPublic = sample.carrierRights().isEmpty() && !sample.needsMore();
-            assertEquals(isPublic, !handled(Sender.CLIENT, sample.request()).isEmpty(), "no rights: " + sample);
-            replaceAcls(ApiRights.allow(sample.carrierRights()));
+    void aLongQuestionIsRefusedBeforeItsQueue() {
+        var longestName = "a".repeat(Short.MAX_VALUE);
+        var longest = new OtherReadersOperation.Question(longestName, longestName);
+        assertEquals(List.of(longest), handled(Sender.NODE, OtherReadersOperation.OTHER_READERS.request(longest)));
+
+        var tooLong = "a".repeat(1 << 16);
+        var requests = List.of(
+                OtherReadersOperation.OTHER_READERS.request(new OtherReadersOperation.Question("a", tooLong)),
+                ActivityOperation.CLIENTS.request(new ClientQuery("", List.of(), tooLong)));
+        for (var request : requests)
             assertEquals(
-                    sample.needsMore(), handled(Sender.CLIENT, sample.request()).isEmpty(), sample.toString());
+                    Set.of(Errors.INVALID_REQUEST), send(Sender.NODE, request).errors());
+    }
+
+    @Test
+    void theHandlerRunsWithExactlyThePermissionsOfItsSample() {
+        for (var sample : OperationSample.ALL) {
+            replaceAcls(allow(sample.permissions()));
+            var expected = sample.isForNodes() ? List.of() : List.of(sample.question());
+            assertEquals(expected, handled(Sender.CLIENT, sample.request()), sample.toString());
         }
     }
 
     @Test
-    void aRefusedChangeIsAuditedAndChangesNothing() {
-        long index = fixture.quorum.image().index();
+    void aSuperUserMayAskAllButTheQuestionsOfNodes() {
         for (var sample : OperationSample.ALL) {
-            replaceAcls(sample.needsMore() ? ApiRights.allow(sample.carrierRights()) : List.of());
-            auditLines.clear();
-            var _ = send(Sender.CLIENT, sample.request());
-            var expected = sample.audited().isEmpty()
-                    ? List.of()
-                    : List.of("\"action\":\"%s\",\"on\":[\"%s\"],\"allowed\":false"
-                            .formatted(sample.operation().carrier().name, String.join("\",\"", sample.audited())));
-            var logged = auditLines.stream()
-                    .map(line -> line.substring(line.indexOf("\"action\""), line.indexOf(",\"errors\"")))
-                    .toList();
-            assertEquals(expected, logged, sample.toString());
+            var expected = sample.isForNodes() ? List.of() : List.of(sample.question());
+            assertEquals(expected, handled(Sender.SUPER_USER, sample.request()), sample.toString());
         }
-        assertEquals(index, fixture.quorum.image().index(), "the metadata has changed");
+    }
+
+    /// The permission is denied and not only left out, because another permission may imply it.
+    @Test
+    void aRequestIsRefusedWithoutAnyOneOfItsPermissions() {
+        for (var sample : OperationSample.ALL) {
+            for (var missing : sample.permissions()) {
+                var acls = new ArrayList<>(allow(sample.permissions()));
+                acls.add(missing.acl(Acl.Permission.DENY));
+                replaceAcls(acls);
+                assertRefused(Sender.CLIENT, sample, sample + " without " + missing);
+            }
+        }
+    }
+
+    @Test
+    void aRequestIsRefusedWithoutAcls() {
+        for (var sample : OperationSample.ALL)
+            if (!sample.permissions().isEmpty()) assertRefused(Sender.CLIENT, sample, sample.toString());
+    }
+
+    @Test
+    void theQuestionOfANodeIsRefusedToASuperUser() {
+        for (var sample : OperationSample.ALL)
+            if (sample.isForNodes()) assertRefused(Sender.SUPER_USER, sample, sample.toString());
+    }
+
+    /// The request has no partitions, for which the check of the carrier has its errors.
+    @Test
+    void theCreationOfADeadLetterTopicFailsForAUserWhoMayNotReadTheQueuesTopic() {
+        replaceAcls(allow(List.of(new OperationSample.Needed(Operation.READ, ResourceType.GROUP, "billing"))));
+        var creation = new DeadLetterTopicOperation.Creation("billing", "orders", 1_000);
+        var response = send(Sender.CLIENT, DeadLetterTopicOperation.DEAD_LETTER_TOPIC.request(creation));
+        assertEquals(
+                Errors.TOPIC_AUTHORIZATION_FAILED.code(),
+                ((AlterShareGroupOffsetsResponseData) response.message()).errorCode());
     }
 
     @Test
@@ -210,11 +275,55 @@ class OperationTableTest {
 
     private enum Sender {
         NODE,
-        CLIENT
+        CLIENT,
+        SUPER_USER
+    }
+
+    /// The handler does not run, the sender reads no success, and a change is audited as refused.
+    private void assertRefused(Sender sender, OperationSample<?, ?> sample, String description) {
+        assertEquals(List.of(), handled(sender, sample.request()), description);
+
+        long index = fixture.quorum.image().index();
+        auditLines.clear();
+        // a repeated request about a job in the object store is logged only once a minute
+        fixture.clock.advance(Duration.ofMinutes(2).toMillis());
+        var answer = sample.answerIn(send(sender, sample.request()).message());
+        assertTrue(answer.stream().allMatch(OperationTableTest::isFailure), description + " got " + answer);
+        assertEquals(index, fixture.quorum.image().index(), "the metadata has changed");
+
+        var expected = sample.audited().isEmpty()
+                ? List.of()
+                : List.of("\"action\":\"%s\",\"on\":[\"%s\"],\"allowed\":false"
+                        .formatted(sample.operation().carrier().name, String.join("\",\"", sample.audited())));
+        var logged = auditLines.stream()
+                .map(line -> line.substring(line.indexOf("\"action\""), line.indexOf(",\"errors\"")))
+                .toList();
+        assertEquals(expected, logged, description);
+    }
+
+    private static boolean isFailure(Object answer) {
+        return answer instanceof LinkAnswer.Failed
+                || answer instanceof LinkReport.Failed
+                || answer instanceof StorageAnswer.Failed
+                || answer instanceof DelayedAnswer.Failed;
+    }
+
+    /// The records that implement a sealed type, also through other sealed types.
+    private static List<Class<?>> kindsOf(Class<?> type) {
+        if (!type.isSealed()) return List.of(type);
+        return Stream.of(type.getPermittedSubclasses())
+                .flatMap(subtype -> kindsOf(subtype).stream())
+                .toList();
+    }
+
+    private static List<Acl> allow(List<OperationSample.Needed> permissions) {
+        return permissions.stream()
+                .map(needed -> needed.acl(Acl.Permission.ALLOW))
+                .toList();
     }
 
     /// Returns whether the request is malformed: a corrupted request can be another valid request. A node sends
-    /// it, since a node passes every check of rights.
+    /// it, since a node passes every check of permissions.
     private <M extends ApiMessage, R extends ApiMessage> boolean checkIfMalformed(
             PrivateOperation<?, ?, M, R> operation, ApiMessage request) {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -319,8 +428,12 @@ class OperationTableTest {
 
     private TestConnection connectionOf(Sender sender) {
         var connection = new TestConnection(fixture.loops.getFirst());
-        if (sender == Sender.NODE) ConnectionState.of(connection).setNode();
-        else ConnectionState.of(connection).setPrincipal(new KafkaPrincipal("User", "anna"));
+        var state = ConnectionState.of(connection);
+        switch (sender) {
+            case NODE -> state.setNode();
+            case CLIENT -> state.setPrincipal(new KafkaPrincipal("User", "anna"));
+            case SUPER_USER -> state.setPrincipal(new KafkaPrincipal("User", "admin"));
+        }
         return connection;
     }
 
@@ -343,7 +456,7 @@ class OperationTableTest {
         return table.rows().stream().flatMap(api -> api.operations().stream()).toList();
     }
 
-    private static List<OperationSample<?>> samplesOf(OperationRow<?, ?, ?, ?> row) {
+    private static List<OperationSample<?, ?>> samplesOf(OperationRow<?, ?, ?, ?> row) {
         return OperationSample.ALL.stream()
                 .filter(sample -> sample.operation().equals(row.operation()))
                 .toList();

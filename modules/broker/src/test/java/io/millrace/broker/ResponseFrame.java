@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -17,16 +18,23 @@ record ResponseFrame(ApiKeys api, int version, OutboundFrame frame) {
 
     /// All error codes in it.
     Set<Errors> errors() {
-        var bytes = bytes();
-        bytes.position(api.responseHeaderVersion((short) version) == 0 ? 8 : 9);
-        return AbstractResponse.parseResponse(api, new ByteBufferAccessor(bytes), (short) version)
-                .errorCounts()
-                .keySet();
+        return parse().errorCounts().keySet();
+    }
+
+    /// The response without its header.
+    ApiMessage message() {
+        return parse().data();
     }
 
     /// Its bytes, each as one character.
     String text() {
         return StandardCharsets.ISO_8859_1.decode(bytes()).toString();
+    }
+
+    private AbstractResponse parse() {
+        var bytes = bytes();
+        bytes.position(api.responseHeaderVersion((short) version) == 0 ? 8 : 9);
+        return AbstractResponse.parseResponse(api, new ByteBufferAccessor(bytes), (short) version);
     }
 
     private ByteBuffer bytes() {
