@@ -113,7 +113,7 @@ public final class ApiTable {
 
     /// An API, the supported versions and the handler.
     ///
-    /// @param access     the check of the client's rights
+    /// @param access     the check of the client's permissions
     /// @param operations the private operations that the API carries
     public record Row(
             ApiKeys api,

@@ -93,7 +93,7 @@ final class OperationTable {
     private void addCluster() {
         add(BALANCE_PLAN, Permission.sameAsCarrier(), Audit.changesNothing(), this::planBalance);
         var rules = broker.accessRules();
-        // without access control there are no rights to ask about, and Kafka's handler says so
+        // without access control there are no permissions to ask about, and Kafka's handler says so
         if (rules != null)
             add(
                     ACCESS_QUESTION,
@@ -210,7 +210,8 @@ final class OperationTable {
                 queued(listGroups, otherReaders::answer));
     }
 
-    /// Below their feature level, the handlers of the carriers refuse these requests.
+    /// Below the feature level of share groups, the tags of these operations are ignored, and the carrier's
+    /// handler answers `UNSUPPORTED_VERSION`.
     private void addShareGroups() {
         var level = ClusterLevel.SHARE_GROUPS;
         var counts = new DeliveryCountsHandler(

@@ -20,7 +20,7 @@ public final class OperationChecks {
 
     private OperationChecks() {}
 
-    /// Whatever changes a link, or makes the node connect to another cluster, needs the right to alter the
+    /// Whatever changes a link, or makes the node connect to another cluster, needs permission to alter the
     /// cluster.
     public static Decision link(RequestContext context, LinkRequest request) {
         return request instanceof LinkRequest.Describe
@@ -41,7 +41,7 @@ public final class OperationChecks {
         };
     }
 
-    /// A verification changes nothing, but needs the right to alter the cluster: the store charges for its
+    /// A verification changes nothing, but needs permission to alter the cluster: the store charges for its
     /// requests.
     public static Decision storage(RequestContext context, StorageQuery query) {
         return switch (query) {
@@ -66,7 +66,7 @@ public final class OperationChecks {
                         .formatted(restore.topic(), restore.newName()));
     }
 
-    /// The carrier has required the right to describe the topic. A list shows records, so it needs the right to
+    /// The carrier has required permission to describe the topic. A list shows records, so it needs permission to
     /// read.
     public static Decision delayedQuery(RequestContext context, DelayedRecordsOperation.Question question) {
         boolean isAllowed = !(question.query() instanceof DelayedQuery.Page)
@@ -75,7 +75,7 @@ public final class OperationChecks {
         return Decision.refusedUnless(isAllowed, code, code.message());
     }
 
-    /// The carrier has required the right to delete from the topic. The purge of a single log is a step that a
+    /// The carrier has required permission to delete from the topic. The purge of a single log is a step that a
     /// node takes after `SafeDeletions` has run for the whole topic, so a client must not ask for that step
     /// directly.
     public static Decision delayedPurge(RequestContext context, DelayedRecordsOperation.Question question) {

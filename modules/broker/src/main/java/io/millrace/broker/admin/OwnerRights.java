@@ -27,7 +27,7 @@ public record OwnerRights(ResourceType type, String name, Operation describe, Op
         };
     }
 
-    /// The error for a client that lacks one of these rights.
+    /// The error for a client that lacks one of these permissions.
     public Errors refusal() {
         return switch (type) {
             case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;

@@ -8,8 +8,11 @@ import io.millrace.wire.operation.DeadLetterTopicOperation;
 import io.millrace.wire.operation.DelayedRecordsOperation;
 import java.util.List;
 
-/// The names of what a private operation changes; empty if a request changes nothing. The line has the carrier's
-/// API as its action, so the names tell the operation too, unless the carrier means the same.
+/// The names of what a private operation changes; empty if a request changes nothing.
+///
+/// The action in an audit line is the carrier's API, which usually says nothing about the operation. So most names
+/// begin with the operation, as in `link delete east`. The purge of delayed records and the creation of a
+/// dead-letter topic name only the topic or the group, as Kafka's own requests of their carriers do.
 public final class AuditedOperations {
 
     private static final String JOB = "storage job ";

@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Where one request goes: to a private operation, or to Kafka's handler of its API. The check of the API calls
-/// [#handle] if the client has the rights for the API.
+/// [#handle] if the client has the permissions for the API.
 public sealed interface Dispatch extends ApiHandler<ApiMessage, ApiMessage>
         permits Dispatch.ToKafkaHandler, OperationCall {
 

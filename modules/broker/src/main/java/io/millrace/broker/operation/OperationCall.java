@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The request is decoded once, so the audit log, the permission and the handler see the same question. It is
 /// decoded as late as possible, so that a sender without permission causes little work. Only a change is decoded
-/// before any check, because the audit log names refused changes too. The carrier of a change must
-/// therefore name at most one item, since the check of the carrier removes refused items only afterwards.
+/// before any check, because the audit log names refused changes too.
+///
+/// If a change takes its subject from a list of the carrier, such as the topics, that list must have exactly one
+/// item. The carrier's check removes refused items only after the change has been decoded, so with a second item
+/// the handler could get a subject that the check has refused.
 final class OperationCall<Q, A, M extends ApiMessage, R extends ApiMessage> implements Dispatch {
 
-    /// The reason why a request is malformed may quote the request. The rest is cut off, so that the reason fits
-    /// into a string of the response.
+    /// The reason why a request is malformed may quote the request, and so can be very long. A reason is truncated
+    /// to this many characters, so that it fits into a string of the response.
     private static final int MAX_REASON_CHARS = 1_000;
 
     private sealed interface Decoded<Q> {}

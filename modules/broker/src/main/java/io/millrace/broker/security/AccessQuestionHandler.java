@@ -8,8 +8,8 @@ import io.millrace.request.RequestContext;
 import io.millrace.wire.operation.AccessQuestionOperation;
 import io.millrace.wire.operation.Reply;
 
-/// Tells `millrace acl check` what only a node knows: the rights that are derived from the rights for other
-/// resources.
+/// Tells `millrace acl check` what only a node knows: the permissions that are derived from the permissions for
+/// other resources.
 public record AccessQuestionHandler(AccessRules rules) {
 
     public Promise<Reply<Derived>> answer(RequestContext context, AccessQuestionOperation.Question question) {

@@ -20,8 +20,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Counts, lists and purges the delayed records of a topic that wait. Any node answers; the client needs the right
-/// to describe, to read or to delete the topic.
+/// Counts, lists and purges the delayed records of a topic that wait. Any node answers; the client needs
+/// permission to describe, to read or to delete the topic.
 ///
 /// Each method takes the id that the topic must have, or `Uuid.ZERO_UUID` for whichever topic has the name. It
 /// throws a [ClientException] if the cluster refuses.

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks the cluster to create the dead-letter topic of a share group now, as it would for the first dead letter.
-/// The carrier needs the same rights as rejecting a record. It names the topic that the group reads, without
+/// The carrier needs the same permissions as rejecting a record. It names the topic that the group reads, without
 /// partitions.
 public final class DeadLetterTopicOperation
         extends PrivateOperation<

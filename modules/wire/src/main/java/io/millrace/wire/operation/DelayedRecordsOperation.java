@@ -25,8 +25,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Counts, lists or purges the delayed records of a topic. A purge travels in DeleteRecords, and the other queries
-/// in ListOffsets, so that the carrier's check demands the matching right on the topic. A request names one topic
-/// and the partition -1, which older nodes refuse.
+/// in ListOffsets, so that the carrier's check demands the matching permission on the topic. A request names one
+/// topic and the partition -1, which older nodes refuse.
 public final class DelayedRecordsOperation
         extends PrivateOperation<DelayedRecordsOperation.Question, DelayedAnswer, ApiMessage, ApiMessage> {
 
@@ -172,7 +172,8 @@ public final class DelayedRecordsOperation
         });
     }
 
-    /// The answer in a response; a failure if the client lacks the right, or the node does not know the operation.
+    /// The answer in a response; a failure if the client lacks the permission, or the node does not know the
+    /// operation.
     public DelayedAnswer answerOrFailure(ApiMessage response) {
         var refusal = Errors.TOPIC_AUTHORIZATION_FAILED;
         return readResponse(response)

@@ -46,6 +46,9 @@ public abstract class PrivateOperation<Q, A, M extends ApiMessage, R extends Api
 
     /// Decodes the answer. Empty if the response has no answer: the node has refused with an error code of the
     /// carrier, or does not know the operation.
+    ///
+    /// Some operations return a refusal as a `Failed` answer instead, such as `LinkAnswer.Failed`. For these
+    /// operations, an answer does not mean that the request has succeeded.
     public abstract Optional<A> readResponse(R response);
 
     /// The response with which a node refuses `request`, which may be malformed. It has as much of the code and
