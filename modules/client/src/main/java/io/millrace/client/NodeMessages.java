@@ -4,6 +4,7 @@ import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.balance.BalancePlan;
+import io.millrace.model.metrics.ClientState;
 import java.util.OptionalLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -26,24 +27,25 @@ public final class NodeMessages {
 
     private NodeMessages() {}
 
-    /// The refusal in a response. If the message ends with the command that grants a permission, the refusal has
-    /// that permission as a value instead.
+    /// The refusal in a response. If the message is that of a missing permission, the refusal has that permission
+    /// as a value, in place of the command that grants it.
     static Failure.Refused refusal(Errors code, Subject subject, String message) {
         var grant = GRANT.matcher(message);
-        var right = grant.find() ? rightIn(grant) : null;
-        return new Failure.Refused(code, subject, right == null ? message : message.substring(0, grant.start()), right);
+        var permission = grant.find() ? permissionIn(grant) : null;
+        // The whole message must match, because the name of a refused resource can itself end like a command.
+        return permission != null && message.equals(permission.message())
+                ? new Failure.Refused(code, subject, permission.reason(), permission)
+                : new Failure.Refused(code, subject, message, null);
     }
 
     /// Null if this release does not know the operation or the type of resource.
-    private static @Nullable MissingRight rightIn(MatchResult grant) {
+    private static @Nullable MissingRight permissionIn(MatchResult grant) {
         var operation = constant(Operation.values(), grant.group(2));
         var type = constant(ResourceType.values(), grant.group(3));
         if (operation == null || type == null) return null;
         var user = unquote(grant.group(1));
         var name = grant.group(4) == null ? ResourceType.CLUSTER_NAME : unquote(grant.group(4));
-        var right = new MissingRight(user.indexOf(':') > 0 ? user : "User:" + user, operation, type, name);
-        // the advice is printed from the value, and must not differ from what the node has sent
-        return grant.group().equals("; " + new Remedy.Grant(right).text()) ? right : null;
+        return new MissingRight(user.indexOf(':') > 0 ? user : "User:" + user, operation, type, name);
     }
 
     private static <E extends Enum<E>> @Nullable E constant(E[] constants, String word) {
@@ -69,6 +71,16 @@ public final class NodeMessages {
     /// Whether the refusal of a change of quotas is about the quota with this name.
     public static boolean isAboutQuota(String message, String name) {
         return message.endsWith(" " + name);
+    }
+
+    /// Whether a share group was refused because the memory for its state is used up.
+    public static boolean isShareStateFull(String message) {
+        return message.equals(ClientState.SHARE_STATES_FULL);
+    }
+
+    /// Whether a node has sent Kafka's standard text for an error, and no explanation of its own.
+    public static boolean isStandardText(Errors code, @Nullable String message) {
+        return code.message().equals(message);
     }
 
     /// Whether a group has rebalanced because the session of a member has timed out.

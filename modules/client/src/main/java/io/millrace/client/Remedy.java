@@ -16,11 +16,11 @@ public sealed interface Remedy {
     record Advice(String text) implements Remedy {}
 
     /// Add the ACL that a user lacks.
-    record Grant(MissingRight right) implements Remedy {
+    record Grant(MissingRight permission) implements Remedy {
 
         @Override
         public String text() {
-            return MissingRight.GRANTED_WITH + right.command();
+            return MissingRight.GRANTED_WITH + permission.command();
         }
     }
 

@@ -41,7 +41,7 @@ final class TxnFence extends AdminCommand {
         for (var id : ids) known.add(TransactionQueries.require(kafka(), id));
         if (!json) print(transactionTable(known));
         confirmation.require(context(), "Fence %s?".formatted(String.join(", ", ids)));
-        for (var transaction : known) transaction.fence(kafka());
+        Transaction.fenceAll(kafka(), known);
         if (json) print(Json.object("fenced", List.copyOf(ids)));
         else ids.forEach(id -> out().println("fenced " + id));
         return ExitCode.OK;

@@ -64,7 +64,7 @@ public final class ControllerRequests {
                     ClientException.check(result.errorCode(), result.errorMessage(), Subject.NONE);
     }
 
-    /// Removes a node from the cluster. Does not wait for a controller: the caller knows whether one is to come.
+    /// Removes a node from the cluster. Throws `NOT_CONTROLLER` at once, and the caller decides whether to retry.
     public static void unregister(RequestSender kafka, int node) throws IOException, InterruptedException {
         var call = Call.of(new UnregisterBrokerRequestData().setBrokerId(node));
         var response = Retries.untilAnswered(kafka, () -> {

@@ -3,6 +3,7 @@ package io.millrace.client.cluster;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
+import io.millrace.client.NodeMessages;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Cost;
 import io.millrace.client.plan.Effect;
@@ -63,7 +64,7 @@ public record RecoverPartitions(@Nullable List<TopicPartition> partitions) imple
                 if (code == Errors.ELECTION_NOT_NEEDED) continue;
                 // only a node that ignores the field refuses with Kafka's message
                 if (code == Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE
-                        && code.message().equals(result.errorMessage())) throw olderRelease("node " + kafka.nodeId());
+                        && NodeMessages.isStandardText(code, result.errorMessage())) throw olderRelease("node " + kafka.nodeId());
                 ClientException.check(result.errorCode(), result.errorMessage(), "partition " + partition);
                 recovered.add(partition);
             }

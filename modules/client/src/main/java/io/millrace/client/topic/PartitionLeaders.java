@@ -80,6 +80,19 @@ public final class PartitionLeaders {
         return byLeader;
     }
 
+    /// Throws a temporary failure if `code` says that the node does not lead the partition, or does not know it yet.
+    /// The next [#requireLeaders] then finds the leader, or reports that the topic is deleted.
+    public static void checkLeadership(Errors code, TopicPartition partition) throws ClientException {
+        if (code == Errors.NOT_LEADER_OR_FOLLOWER
+                || code == Errors.REPLICA_NOT_AVAILABLE
+                || code == Errors.BROKER_NOT_AVAILABLE
+                || code == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+            throw ClientException.refused(
+                    Errors.LEADER_NOT_AVAILABLE,
+                    Optional.empty(),
+                    Subject.partition(partition.topic(), partition.partition()));
+    }
+
     public static boolean exists(RequestSender kafka, String topic) throws IOException, InterruptedException {
         var image = kafka.localImage();
         return image.isPresent()

@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.client.Subject;
 import java.io.IOException;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ public record TopicDefaults(int partitions, Map<String, String> settings) {
                         .setName(name)
                         .setNumPartitions(CreateTopicsRequest.NO_NUM_PARTITIONS)
                         .setReplicationFactor(CreateTopicsRequest.NO_REPLICATION_FACTOR));
-        var result = kafka.send(Call.of(request)).topics().find(name);
+        var result = Retries.untilAnswered(kafka, () -> kafka.send(Call.of(request))).topics().find(name);
         var code = Errors.forCode(result.errorCode());
         if (code.exception() instanceof RetriableException)
             throw ClientException.refused(code, Optional.ofNullable(result.errorMessage()), Subject.NONE);

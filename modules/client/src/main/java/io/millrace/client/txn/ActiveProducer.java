@@ -11,11 +11,14 @@ import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,16 +45,20 @@ public record ActiveProducer(
         var producers = new ArrayList<ActiveProducer>();
         for (var batch : partitions.stream()
                 .gather(Gatherers.windowFixed(MAX_PARTITIONS_PER_REQUEST))
-                .toList()) producers.addAll(Retries.untilAnswered(kafka, () -> askLeaders(kafka, batch)));
+                .toList()) {
+            for (var answer : Retries.untilAnswered(kafka, () -> askLeaders(kafka, batch)).entrySet())
+                producers.addAll(fromAnswer(kafka, answer.getKey(), answer.getValue()));
+        }
         producers.sort(Comparator.comparing(ActiveProducer::partition, PartitionOffsets.ORDER)
                 .thenComparing(producer -> !producer.isInTransaction())
                 .thenComparingLong(ActiveProducer::id));
         return producers;
     }
 
-    private static List<ActiveProducer> askLeaders(RequestSender kafka, List<TopicPartition> partitions)
+    /// Fails if a leader has changed. Other errors are in the answers, since a retry would not end them.
+    private static Map<TopicPartition, PartitionResponse> askLeaders(RequestSender kafka, List<TopicPartition> partitions)
             throws IOException, InterruptedException {
-        var producers = new ArrayList<ActiveProducer>();
+        var answers = new LinkedHashMap<TopicPartition, PartitionResponse>();
         for (var led : PartitionLeaders.requireLeaders(kafka, partitions).entrySet()) {
             var request = new DescribeProducersRequestData();
             PartitionOffsets.byTopic(led.getValue())
@@ -62,16 +69,21 @@ public record ActiveProducer(
             for (var topic :
                     kafka.send(led.getKey(), Call.of(request), kafka.timeout()).topics()) {
                 for (var result : topic.partitions()) {
-                    var subject = Subject.partition(topic.name(), result.partitionIndex());
-                    var code = Errors.forCode(result.errorCode());
-                    if (code != Errors.NONE)
-                        throw TopicMetadata.refusal(kafka, code, topic.name(), subject, Operation.READ);
                     var partition = new TopicPartition(topic.name(), result.partitionIndex());
-                    for (var state : result.activeProducers()) producers.add(fromState(partition, state));
+                    PartitionLeaders.checkLeadership(Errors.forCode(result.errorCode()), partition);
+                    answers.put(partition, result);
                 }
             }
         }
-        return producers;
+        return answers;
+    }
+
+    private static List<ActiveProducer> fromAnswer(RequestSender kafka, TopicPartition partition, PartitionResponse answer)
+            throws IOException, InterruptedException {
+        var code = Errors.forCode(answer.errorCode());
+        var subject = Subject.partition(partition.topic(), partition.partition());
+        if (code != Errors.NONE) throw TopicMetadata.refusal(kafka, code, partition.topic(), subject, Operation.READ);
+        return answer.activeProducers().stream().map(state -> fromState(partition, state)).toList();
     }
 
     private static ActiveProducer fromState(

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds and aborts hanging transactions: open in a partition, but unknown to every transaction coordinator, so
@@ -76,7 +77,8 @@ public final class HangingTransactions {
                         .setName(partition.topic())
                         .setPartitionIndexes(List.of(partition.partition()))));
         var call = Call.of(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
-        var _ = Retries.untilAnswered(kafka, () -> {
+        // Only a change of the leader is retried. After other errors the marker may be in the log already.
+        short errorCode = Retries.untilAnswered(kafka, () -> {
             int leader =
                     PartitionLeaders.requireLeaders(kafka, List.of(partition)).firstKey();
             var result = kafka.send(leader, call, kafka.timeout())
@@ -86,9 +88,9 @@ public final class HangingTransactions {
                     .getFirst()
                     .partitions()
                     .getFirst();
-            ClientException.check(
-                    result.errorCode(), null, Subject.partition(partition.topic(), partition.partition()));
-            return result;
+            PartitionLeaders.checkLeadership(Errors.forCode(result.errorCode()), partition);
+            return result.errorCode();
         });
+        ClientException.check(errorCode, null, Subject.partition(partition.topic(), partition.partition()));
     }
 }

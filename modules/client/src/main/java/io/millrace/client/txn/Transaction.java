@@ -93,8 +93,23 @@ public record Transaction(
                 : Optional.empty();
     }
 
+    /// Fences the producers of these transactions. A refusal does not keep the other producers from being fenced:
+    /// the first refusal is thrown afterwards.
+    public static void fenceAll(RequestSender kafka, List<Transaction> transactions)
+            throws IOException, InterruptedException {
+        var refusals = new ArrayList<ClientException>();
+        for (var transaction : transactions) {
+            try {
+                transaction.fence(kafka);
+            } catch (ClientException e) {
+                refusals.add(e);
+            }
+        }
+        if (!refusals.isEmpty()) throw refusals.getFirst();
+    }
+
     /// Gives the id a new epoch, which aborts its open transaction and shuts its producer out.
-    public void fence(RequestSender kafka) throws IOException, InterruptedException {
+    private void fence(RequestSender kafka) throws IOException, InterruptedException {
         var requests = CoordinatorRequests.ofTransactionalId(id);
         var call = Call.of(new InitProducerIdRequestData()
                 .setTransactionalId(id)

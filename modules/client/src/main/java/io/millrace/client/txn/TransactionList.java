@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param silentNodes  the nodes whose transactions are missing, since they do not respond or still load them
 public record TransactionList(List<Transaction> transactions, int omitted, List<Integer> silentNodes) {
 
-    /// For one request. An [#overview] omits further ids of a node, first the ids without an open transaction.
+    /// The most ids in one DescribeTransactions request. An [#overview] shows no more ids of one node, and prefers those with an open transaction.
     private static final int MAX_IDS = 1_000;
 
     private static final Duration OVERVIEW_TIMEOUT = Duration.ofSeconds(5);
@@ -96,7 +96,7 @@ public record TransactionList(List<Transaction> transactions, int omitted, List<
         return transactions;
     }
 
-    /// What the nodes that are not fenced tell at once, with a limit for each node.
+    /// Asks all nodes that are not fenced in parallel, without retries. The nodes that fail are in [#silentNodes].
     public static TransactionList overview(RequestSender kafka) throws IOException, InterruptedException {
         var nodes = NodeRequests.unfencedNodes(kafka);
         var lists = NodeRequests.sendToAll(nodes, node -> overviewOfNode(kafka, node));

@@ -1,5 +1,6 @@
 package io.millrace.client.why;
 
+import io.millrace.client.NodeMessages;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.metrics.ClientState;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class BudgetCauses {
     /// Empty if the error has another reason. Kafka's share consumers get another code, but the same message.
     static Optional<Cause> ofError(ClientError error) {
         boolean isFull = error.kind().code() == Errors.POLICY_VIOLATION
-                || error.message().equals(ClientState.SHARE_STATES_FULL);
+                || NodeMessages.isShareStateFull(error.message());
         var budget = BUDGETS.get(error.kind().api());
         if (!isFull || budget == null) return Optional.empty();
         return Optional.of(new Cause(

@@ -14,7 +14,7 @@ public final class RemedyFields {
     public static void write(Remedy remedy, JsonOutput out) {
         switch (remedy) {
             case Remedy.Advice _ -> {}
-            case Remedy.Grant(var right) -> writeAcl(right, out);
+            case Remedy.Grant(var permission) -> writeAcl(permission, out);
             case Remedy.UndrainNode(int node) ->
                 out.field("remedy", "undrain-node").field("node", node);
             case Remedy.FinishUpgrade _ -> out.field("remedy", "finish-upgrade");
@@ -25,14 +25,14 @@ public final class RemedyFields {
         }
     }
 
-    /// Writes the body of the `POST acls` that grants the right.
-    private static void writeAcl(MissingRight right, JsonOutput out) {
+    /// Writes the body of the `POST acls` that grants the permission.
+    private static void writeAcl(MissingRight permission, JsonOutput out) {
         out.startObject("missing_permission")
-                .field("principal", right.principal())
+                .field("principal", permission.principal())
                 .field("permission", "allow")
-                .field("operation", right.operation().name().toLowerCase(Locale.ROOT))
-                .field("resource_type", right.type().name().toLowerCase(Locale.ROOT))
-                .field("resource_name", right.name())
+                .field("operation", permission.operation().name().toLowerCase(Locale.ROOT))
+                .field("resource_type", permission.type().name().toLowerCase(Locale.ROOT))
+                .field("resource_name", permission.name())
                 .endObject();
     }
 }
