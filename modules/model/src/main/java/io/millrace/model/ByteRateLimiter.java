@@ -1,12 +1,10 @@
 package io.millrace.model;
 
-import java.util.concurrent.TimeUnit;
-
 /// Limits a byte rate: after each portion it returns how long to pause, so that the average rate stays within the
 /// limit. When the limit changes, the rest of the pause does too. Any thread.
 public final class ByteRateLimiter {
 
-    private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final double NS_PER_SECOND = 1e9;
 
     /// What was transferred beyond the limit at `updatedNs`.
     private double excessBytes;
