@@ -1,5 +1,5 @@
 import io.millrace.config.HostPort;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;

@@ -3,8 +3,8 @@ package io.millrace.broker;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.AccessCommand.CreateAcls;
-import io.millrace.metadata.controller.AccessCommand.NewAcl;
+import io.millrace.metadata.command.AccessCommand.CreateAcls;
+import io.millrace.metadata.command.AccessCommand.NewAcl;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;

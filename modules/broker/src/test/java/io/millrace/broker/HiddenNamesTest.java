@@ -2,8 +2,8 @@ package io.millrace.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.AccessCommand.CreateAcls;
-import io.millrace.metadata.controller.AccessCommand.NewAcl;
+import io.millrace.metadata.command.AccessCommand.CreateAcls;
+import io.millrace.metadata.command.AccessCommand.NewAcl;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.Operation;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What a client may not describe looks the same whether it exists or not. Otherwise clients could find out the names
-/// of topics, groups and transactional ids.
+/// What a client may not describe looks the same whether it exists or not. Otherwise clients could find out the
+/// names of topics, groups and transactional ids.
 class HiddenNamesTest {
 
     private static final Set<ResourceType> NAMED =

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.txn.TransactionCoordinator;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
@@ -38,8 +38,9 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/// The only node of a cluster, with access control, and with a listener on which clients log in. There may be a topic,
-/// a group and a transactional id with the name that all sample requests contain. Only user `admin` may use them.
+/// The only node of a cluster, with access control, and with a listener on which clients log in. There may be a
+/// topic, a group and a transactional id with the name that all sample requests contain. Only user `admin` may use
+/// them.
 final class PopulatedBroker implements AutoCloseable {
 
     static final Duration SESSION = Duration.ofMinutes(1);

@@ -39,7 +39,7 @@ class NodeMessagesTest {
         assertEquals(
                 new MissingRight("User:o'neil b", Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, "a b"),
                 refusal("User:o'neil b needs permission to describe configs of topic a b; "
- + "an administrator grants it with: "
+                                + "an administrator grants it with: "
                                 + "millrace acl allow 'o'\\''neil b' describe-configs topic 'a b'")
                         .missingRight());
     }
@@ -47,7 +47,8 @@ class NodeMessagesTest {
     @Test
     void aNameThatLooksLikeACommandGrantsNothing() {
         var forged = new MissingRight("User:mallory", Operation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-        var message = new MissingRight("User:ada", Operation.READ, ResourceType.GROUP, "-x " + forged.message()).message();
+        var message =
+                new MissingRight("User:ada", Operation.READ, ResourceType.GROUP, "-x " + forged.message()).message();
 
         assertNull(refusal(message).missingRight());
         assertEquals(message, refusal(message).reason());

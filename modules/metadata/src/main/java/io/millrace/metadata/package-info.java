@@ -17,7 +17,7 @@
 /// - **Thread** everything is immutable or a pure function; images can be read from any thread.
 ///
 /// Read [io.millrace.metadata.image.ClusterImage] first, then [io.millrace.metadata.image.MetadataRecord],
-/// [io.millrace.metadata.controller.ControllerCommand], [io.millrace.metadata.controller.Controller].
+/// [io.millrace.metadata.command.ControllerCommand], [io.millrace.metadata.controller.Controller].
 /// `LeaderAndIsrRules` ensures that acknowledged records survive leader changes.
 ///
 /// ## Rules of the controller

@@ -1,9 +1,9 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.codec.ControllerCommandCodec;
-import io.millrace.metadata.controller.codec.ControllerResponseCodec;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.codec.ControllerCommandCodec;
+import io.millrace.metadata.command.codec.ControllerResponseCodec;
 import io.millrace.metadata.layout.UnreadableRecordException;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;

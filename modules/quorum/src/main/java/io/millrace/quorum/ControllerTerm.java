@@ -1,6 +1,6 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResult;
 import io.millrace.metadata.image.ClusterImage;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.NodeCommand.AllocateNodeId;
-import io.millrace.metadata.controller.codec.ControllerCommandCodec;
-import io.millrace.metadata.controller.codec.ControllerResponseCodec;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.AllocateNodeId;
+import io.millrace.metadata.command.codec.ControllerCommandCodec;
+import io.millrace.metadata.command.codec.ControllerResponseCodec;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannel;

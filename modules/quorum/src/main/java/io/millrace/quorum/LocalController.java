@@ -1,9 +1,9 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.ControllerResult;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.history.Forks;

@@ -1,16 +1,16 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ClusterCommand.HashImage;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.NodeCommand;
-import io.millrace.metadata.controller.NodeCommand.ActivateNode;
-import io.millrace.metadata.controller.NodeCommand.FenceNode;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
-import io.millrace.metadata.controller.NodeCommand.ResignNode;
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
-import io.millrace.metadata.controller.VoterContacts;
+import io.millrace.metadata.command.ClusterCommand.HashImage;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.NodeCommand;
+import io.millrace.metadata.command.NodeCommand.ActivateNode;
+import io.millrace.metadata.command.NodeCommand.FenceNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.NodeCommand.ResignNode;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
+import io.millrace.metadata.command.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;

@@ -1,10 +1,10 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
+import io.millrace.metadata.command.ClusterCommand.CreateCluster;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Fork;

@@ -1,11 +1,11 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ClusterCommand.UpdateFeatures;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;

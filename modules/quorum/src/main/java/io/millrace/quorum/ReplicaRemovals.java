@@ -1,16 +1,16 @@
 package io.millrace.quorum;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
-import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
-import io.millrace.metadata.controller.ConfigCommand.ReplaceConfigs;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.MoveReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.command.ConfigCommand.AlterConfigs;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdits;
+import io.millrace.metadata.command.ConfigCommand.NewConfigs;
+import io.millrace.metadata.command.ConfigCommand.ReplaceConfigs;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.MoveReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicPartitionRef;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// when the node has been heard again or is fenced, which takes at most as long as its session. Runs on the quorum
 /// loop.
 ///
-/// Of two changes of a topic or of the settings of a node, the later one is never decided first: a client that sends
-/// both without waiting expects the result of the second.
+/// Of two changes of a topic or of the settings of a node, the later one is never decided first: a client that
+/// sends both without waiting expects the result of the second.
 final class ReplicaRemovals {
 
     /// A node that was not heard for longer has missed a heartbeat.

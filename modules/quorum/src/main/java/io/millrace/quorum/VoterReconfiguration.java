@@ -1,7 +1,7 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ClusterCommand.SetVoters;
-import io.millrace.metadata.controller.VoterContacts;
+import io.millrace.metadata.command.ClusterCommand.SetVoters;
+import io.millrace.metadata.command.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;

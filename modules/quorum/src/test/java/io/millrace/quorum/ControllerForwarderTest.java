@@ -3,8 +3,8 @@ package io.millrace.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.config.HostPort;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.quorum.image.MetadataCache;

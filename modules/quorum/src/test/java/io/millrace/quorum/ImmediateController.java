@@ -1,8 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.KafkaConfigSchema;
 import io.millrace.quorum.image.MetadataCache;
 import java.util.function.Consumer;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

@@ -1,10 +1,10 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.ActivateNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.NodeCommand.ActivateNode;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.model.Promise;
 import io.millrace.quorum.ratis.RatisMetadataLog;
 import java.io.IOException;

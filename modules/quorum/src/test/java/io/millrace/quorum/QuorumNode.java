@@ -1,11 +1,11 @@
 package io.millrace.quorum;
 
 import io.millrace.config.HostPort;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.LogDirStatus;

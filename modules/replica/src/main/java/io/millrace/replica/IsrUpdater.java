@@ -1,9 +1,9 @@
 package io.millrace.replica;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.net.Loop;

@@ -1,6 +1,6 @@
 package io.millrace.replica;
 
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
 import io.millrace.model.PartitionId;
 import io.millrace.replica.context.Peers;
 import io.millrace.replica.leader.LeaderState;

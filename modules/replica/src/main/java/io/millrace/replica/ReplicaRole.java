@@ -1,8 +1,8 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
 import io.millrace.metadata.controller.LogPosition;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.replica.append.AppendResult.Refused;

@@ -1,9 +1,9 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;

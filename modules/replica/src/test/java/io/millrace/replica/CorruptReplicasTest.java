@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ControllerResponse.IsrAltered;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.record.RecordBatch;

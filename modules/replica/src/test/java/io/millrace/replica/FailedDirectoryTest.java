@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
-import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ControllerResponse.IsrAltered;
+import io.millrace.metadata.command.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.log.EpochEnd;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ControllerResponse.IsrAltered;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Demotion;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;

@@ -2,12 +2,12 @@ package io.millrace.replica;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
-import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

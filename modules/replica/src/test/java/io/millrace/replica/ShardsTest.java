@@ -10,7 +10,7 @@ import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;

@@ -5,11 +5,11 @@ import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.TopicNameRules;
@@ -271,8 +271,8 @@ public final class AutoTopicCreator {
     }
 
     /// As safe as the states of transactions. The leaders of its partitions delete what they do not need any more,
-    /// and nothing else may. The timestamp of a record is the time at which it is due. All settings that matter for
-    /// this are set here, because otherwise the defaults of the server would apply.
+    /// and nothing else may. The timestamp of a record is the time at which it is due. All settings that matter
+    /// for this are set here, because otherwise the defaults of the server would apply.
     private NewTopic delayedRecordsTopic(ClusterImage image) {
         var values = configs.serverValues(image);
         return stateTopic(

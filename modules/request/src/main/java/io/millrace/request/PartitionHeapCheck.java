@@ -1,12 +1,12 @@
 package io.millrace.request;
 
 import io.millrace.config.ViewSettings;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
-import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.command.ControllerResponse.TopicsCreated;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.placement.NodeSettings;

@@ -1,7 +1,7 @@
 package io.millrace.request;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;

@@ -1,9 +1,9 @@
 package io.millrace.request;
 
+import io.millrace.metadata.command.NodeCommand.ActivateNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.KafkaConfigSchema;
-import io.millrace.metadata.controller.NodeCommand.ActivateNode;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;

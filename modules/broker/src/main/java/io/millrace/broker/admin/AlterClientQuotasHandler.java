@@ -1,12 +1,12 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.AccessCommand.AlterQuotas;
-import io.millrace.metadata.controller.AccessCommand.QuotaChange;
-import io.millrace.metadata.controller.AccessCommand.QuotaEdit;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.AlteredQuotas;
-import io.millrace.metadata.controller.ControllerResponse.QuotasAltered;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.AccessCommand.AlterQuotas;
+import io.millrace.metadata.command.AccessCommand.QuotaChange;
+import io.millrace.metadata.command.AccessCommand.QuotaEdit;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.AlteredQuotas;
+import io.millrace.metadata.command.ControllerResponse.QuotasAltered;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;

@@ -1,16 +1,16 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
-import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
-import io.millrace.metadata.controller.ConfigCommand.Op;
-import io.millrace.metadata.controller.ConfigCommand.ReplaceConfigs;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.AlteredConfigs;
-import io.millrace.metadata.controller.ControllerResponse.ConfigsAltered;
+import io.millrace.metadata.command.ConfigCommand.AlterConfigs;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdit;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdits;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ConfigCommand.NewConfigs;
+import io.millrace.metadata.command.ConfigCommand.Op;
+import io.millrace.metadata.command.ConfigCommand.ReplaceConfigs;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.AlteredConfigs;
+import io.millrace.metadata.command.ControllerResponse.ConfigsAltered;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.Promise;

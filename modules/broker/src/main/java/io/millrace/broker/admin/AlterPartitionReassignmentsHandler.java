@@ -1,10 +1,10 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.PartitionsReassigned;
-import io.millrace.metadata.controller.ControllerResponse.ReassignedPartition;
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.PartitionsReassigned;
+import io.millrace.metadata.command.ControllerResponse.ReassignedPartition;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.Reassignment;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;

@@ -1,9 +1,9 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.ControllerResponse.GrownTopic;
-import io.millrace.metadata.controller.ControllerResponse.PartitionsCreated;
-import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
+import io.millrace.metadata.command.ControllerResponse.GrownTopic;
+import io.millrace.metadata.command.ControllerResponse.PartitionsCreated;
+import io.millrace.metadata.command.TopicCommand.CreatePartitions;
+import io.millrace.metadata.command.TopicCommand.NewPartitions;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
@@ -30,7 +30,8 @@ public final class CreatePartitionsHandler
 
     private static final int FIRST_VERSION_WITH_STRICT_QUOTA = 3;
 
-    /// Finds out why a topic cannot grow to `count` partitions now, for a reason that the controller does not know.
+    /// Finds out why a topic cannot grow to `count` partitions now, for a reason that the controller does not
+    /// know.
     @FunctionalInterface
     public interface Check {
         Promise<Optional<String>> findObstacle(Shard caller, String topic, int count);

@@ -1,10 +1,10 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.ElectedLeader;
-import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.ElectedLeader;
+import io.millrace.metadata.command.ControllerResponse.LeadersElected;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;

@@ -2,7 +2,7 @@ package io.millrace.broker.admin;
 
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;

@@ -2,8 +2,8 @@ package io.millrace.broker.admin;
 
 import io.millrace.client.operation.OwnerChangeOperation;
 import io.millrace.client.operation.OwnerQueryOperation;
-import io.millrace.metadata.controller.ConfigCommand;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ConfigCommand;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.owner.OwnedObject;

@@ -2,8 +2,8 @@ package io.millrace.broker.admin;
 
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TlsSettings;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
-import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdits;
+import io.millrace.metadata.command.ConfigCommand.NewConfigs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.request.EffectiveConfig;
@@ -25,8 +25,8 @@ public final class SecuritySettingChanges {
         this.check = check;
     }
 
-    /// Why this node could not use the changed settings; empty if it could. Items that are added to a list or removed
-    /// from it are not checked.
+    /// Why this node could not use the changed settings; empty if it could. Items that are added to a list or
+    /// removed from it are not checked.
     Promise<Optional<String>> findProblem(RequestContext context, ConfigEdits change) {
         if (change.edits().stream().noneMatch(edit -> isChecked(edit.name()))) return noProblem();
         var settings = new HashMap<>(context.image().config(change.resource()));

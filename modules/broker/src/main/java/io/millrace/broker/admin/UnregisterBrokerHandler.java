@@ -1,7 +1,7 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;

@@ -1,9 +1,9 @@
 package io.millrace.broker.admin;
 
-import io.millrace.metadata.controller.ClusterCommand.FeatureUpdate;
-import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
-import io.millrace.metadata.controller.ClusterCommand.UpgradeType;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.ClusterCommand.FeatureUpdate;
+import io.millrace.metadata.command.ClusterCommand.UpdateFeatures;
+import io.millrace.metadata.command.ClusterCommand.UpgradeType;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;

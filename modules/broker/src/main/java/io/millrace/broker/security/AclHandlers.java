@@ -1,11 +1,11 @@
 package io.millrace.broker.security;
 
-import io.millrace.metadata.controller.AccessCommand.CreateAcls;
-import io.millrace.metadata.controller.AccessCommand.DeleteAcls;
-import io.millrace.metadata.controller.AccessCommand.NewAcl;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.AclsDeleted;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.AccessCommand.CreateAcls;
+import io.millrace.metadata.command.AccessCommand.DeleteAcls;
+import io.millrace.metadata.command.AccessCommand.NewAcl;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.AclsDeleted;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;

@@ -1,11 +1,11 @@
 package io.millrace.broker.security;
 
-import io.millrace.metadata.controller.AccessCommand.AlterScramCredentials;
-import io.millrace.metadata.controller.AccessCommand.ScramChange;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.AlteredScram;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.ControllerResponse.ScramAltered;
+import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
+import io.millrace.metadata.command.AccessCommand.ScramChange;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.AlteredScram;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.ControllerResponse.ScramAltered;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;

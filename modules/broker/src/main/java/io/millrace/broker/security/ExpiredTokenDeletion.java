@@ -1,8 +1,8 @@
 package io.millrace.broker.security;
 
 import io.millrace.config.DelegationTokenSettings;
-import io.millrace.metadata.controller.AccessCommand.DeleteExpiredTokens;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.AccessCommand.DeleteExpiredTokens;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has expired delegation tokens deleted. Nobody can log in with them any more, so it does not matter when that is.
-/// Each node does it, whichever is the controller. Belongs to one event loop.
+/// Has expired delegation tokens deleted. Nobody can log in with them any more, so it does not matter when that
+/// is. Each node does it, whichever is the controller. Belongs to one event loop.
 public final class ExpiredTokenDeletion {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExpiredTokenDeletion.class);

@@ -1,7 +1,7 @@
 package io.millrace.broker.security;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.LoginCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.LoginCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.net.Connection;
 import io.millrace.quorum.Quorum;

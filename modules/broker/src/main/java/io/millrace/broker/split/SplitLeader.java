@@ -1,7 +1,7 @@
 package io.millrace.broker.split;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.TopicCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;

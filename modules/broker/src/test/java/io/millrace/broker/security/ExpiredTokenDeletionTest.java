@@ -2,8 +2,8 @@ package io.millrace.broker.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
-import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
+import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
+import io.millrace.metadata.command.AccessCommand.TokenLifetime;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.ManualClock;
 import io.millrace.request.ManualLoop;

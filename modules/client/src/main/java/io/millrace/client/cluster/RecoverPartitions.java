@@ -64,7 +64,8 @@ public record RecoverPartitions(@Nullable List<TopicPartition> partitions) imple
                 if (code == Errors.ELECTION_NOT_NEEDED) continue;
                 // only a node that ignores the field refuses with Kafka's message
                 if (code == Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE
-                        && NodeMessages.isStandardText(code, result.errorMessage())) throw olderRelease("node " + kafka.nodeId());
+                        && NodeMessages.isStandardText(code, result.errorMessage()))
+                    throw olderRelease("node " + kafka.nodeId());
                 ClientException.check(result.errorCode(), result.errorMessage(), "partition " + partition);
                 recovered.add(partition);
             }

@@ -80,8 +80,8 @@ public final class PartitionLeaders {
         return byLeader;
     }
 
-    /// Throws a temporary failure if `code` says that the node does not lead the partition, or does not know it yet.
-    /// The next [#requireLeaders] then finds the leader, or reports that the topic is deleted.
+    /// Throws a temporary failure if `code` says that the node does not lead the partition, or does not know it
+    /// yet. The next [#requireLeaders] then finds the leader, or reports that the topic is deleted.
     public static void checkLeadership(Errors code, TopicPartition partition) throws ClientException {
         if (code == Errors.NOT_LEADER_OR_FOLLOWER
                 || code == Errors.REPLICA_NOT_AVAILABLE

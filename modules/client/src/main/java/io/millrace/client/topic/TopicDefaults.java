@@ -30,7 +30,9 @@ public record TopicDefaults(int partitions, Map<String, String> settings) {
                         .setName(name)
                         .setNumPartitions(CreateTopicsRequest.NO_NUM_PARTITIONS)
                         .setReplicationFactor(CreateTopicsRequest.NO_REPLICATION_FACTOR));
-        var result = Retries.untilAnswered(kafka, () -> kafka.send(Call.of(request))).topics().find(name);
+        var result = Retries.untilAnswered(kafka, () -> kafka.send(Call.of(request)))
+                .topics()
+                .find(name);
         var code = Errors.forCode(result.errorCode());
         if (code.exception() instanceof RetriableException)
             throw ClientException.refused(code, Optional.ofNullable(result.errorMessage()), Subject.NONE);

@@ -46,7 +46,8 @@ public record ActiveProducer(
         for (var batch : partitions.stream()
                 .gather(Gatherers.windowFixed(MAX_PARTITIONS_PER_REQUEST))
                 .toList()) {
-            for (var answer : Retries.untilAnswered(kafka, () -> askLeaders(kafka, batch)).entrySet())
+            for (var answer :
+                    Retries.untilAnswered(kafka, () -> askLeaders(kafka, batch)).entrySet())
                 producers.addAll(fromAnswer(kafka, answer.getKey(), answer.getValue()));
         }
         producers.sort(Comparator.comparing(ActiveProducer::partition, PartitionOffsets.ORDER)
@@ -56,8 +57,8 @@ public record ActiveProducer(
     }
 
     /// Fails if a leader has changed. Other errors are in the answers, since a retry would not end them.
-    private static Map<TopicPartition, PartitionResponse> askLeaders(RequestSender kafka, List<TopicPartition> partitions)
-            throws IOException, InterruptedException {
+    private static Map<TopicPartition, PartitionResponse> askLeaders(
+            RequestSender kafka, List<TopicPartition> partitions) throws IOException, InterruptedException {
         var answers = new LinkedHashMap<TopicPartition, PartitionResponse>();
         for (var led : PartitionLeaders.requireLeaders(kafka, partitions).entrySet()) {
             var request = new DescribeProducersRequestData();
@@ -78,12 +79,15 @@ public record ActiveProducer(
         return answers;
     }
 
-    private static List<ActiveProducer> fromAnswer(RequestSender kafka, TopicPartition partition, PartitionResponse answer)
+    private static List<ActiveProducer> fromAnswer(
+            RequestSender kafka, TopicPartition partition, PartitionResponse answer)
             throws IOException, InterruptedException {
         var code = Errors.forCode(answer.errorCode());
         var subject = Subject.partition(partition.topic(), partition.partition());
         if (code != Errors.NONE) throw TopicMetadata.refusal(kafka, code, partition.topic(), subject, Operation.READ);
-        return answer.activeProducers().stream().map(state -> fromState(partition, state)).toList();
+        return answer.activeProducers().stream()
+                .map(state -> fromState(partition, state))
+                .toList();
     }
 
     private static ActiveProducer fromState(

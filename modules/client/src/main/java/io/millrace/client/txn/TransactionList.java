@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// @param silentNodes  the nodes whose transactions are missing, since they do not respond or still load them
 public record TransactionList(List<Transaction> transactions, int omitted, List<Integer> silentNodes) {
 
-    /// The most ids in one DescribeTransactions request. An [#overview] shows no more ids of one node, and prefers those with an open transaction.
+    /// The most ids in one DescribeTransactions request. An [#overview] shows no more ids of one node, and prefers
+    /// those with an open transaction.
     private static final int MAX_IDS = 1_000;
 
     private static final Duration OVERVIEW_TIMEOUT = Duration.ofSeconds(5);

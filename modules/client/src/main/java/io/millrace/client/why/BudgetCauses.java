@@ -31,8 +31,8 @@ final class BudgetCauses {
 
     /// Empty if the error has another reason. Kafka's share consumers get another code, but the same message.
     static Optional<Cause> ofError(ClientError error) {
-        boolean isFull = error.kind().code() == Errors.POLICY_VIOLATION
-                || NodeMessages.isShareStateFull(error.message());
+        boolean isFull =
+                error.kind().code() == Errors.POLICY_VIOLATION || NodeMessages.isShareStateFull(error.message());
         var budget = BUDGETS.get(error.kind().api());
         if (!isFull || budget == null) return Optional.empty();
         return Optional.of(new Cause(

@@ -6,7 +6,7 @@ import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.SourceText;
 import io.millrace.link.duty.LinkDuties;
 import io.millrace.link.duty.LinkStatuses;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;

@@ -6,7 +6,7 @@ import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.duty.LinkDuties;
 import io.millrace.link.sync.LinkSync;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
@@ -93,7 +93,8 @@ record LinkCreation(LocalCluster cluster, Sources sources, LinkDuties duties) {
         return cluster.after(POLL_NS).flatMap(_ -> awaitMirrors(plan, pollsLeft - 1));
     }
 
-    /// The source must answer only if its address or the credentials change, so the rest can change while it is away.
+    /// The source must answer only if its address or the credentials change, so the rest can change while it is
+    /// away.
     Promise<LinkAnswer> alter(Link link, LinkRequest.Alter request, Supplier<Promise<LinkAnswer>> whenDone) {
         var spec = request.spec();
         var opened = request.config() == null ? sources.configOf(link) : Result.of(request.config());

@@ -8,7 +8,7 @@ import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.link.sync.GroupGate;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Export;

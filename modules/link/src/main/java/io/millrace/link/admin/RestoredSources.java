@@ -2,7 +2,7 @@ package io.millrace.link.admin;
 
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Sources;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;

@@ -6,7 +6,7 @@ import io.millrace.link.cluster.SourceMetadata.SourceTopic;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.sync.SourceSnapshot;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirrorPartition.Fork;

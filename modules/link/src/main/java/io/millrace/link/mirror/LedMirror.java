@@ -2,7 +2,7 @@ package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.model.link.MirrorState;
 import io.millrace.replica.MirrorLog;

@@ -1,7 +1,7 @@
 package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Result;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.millrace.link.sync;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Call;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Topic;

@@ -1,8 +1,8 @@
 package io.millrace.link.sync;
 
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.LinkCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.LinkCommand;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.Link;

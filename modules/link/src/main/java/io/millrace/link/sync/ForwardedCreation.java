@@ -5,8 +5,8 @@ import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.Call;
 import io.millrace.link.connection.SourceText;
-import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
@@ -28,8 +28,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Creates the topics of clients at the source while a link forwards, if the link selects them. They then come back as
-/// mirrors. A local topic would take other records than its namesake at the source.
+/// Creates the topics of clients at the source while a link forwards, if the link selects them. They then come
+/// back as mirrors. A local topic would take other records than its namesake at the source.
 public final class ForwardedCreation {
 
     private static final int SOURCE_TIMEOUT_MS = 5_000;

@@ -9,7 +9,7 @@ import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.SourceCluster;
-import io.millrace.metadata.controller.ConfigCommand;
+import io.millrace.metadata.command.ConfigCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;

@@ -1,9 +1,9 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.AccessCommand.CreateAcls;
-import io.millrace.metadata.controller.AccessCommand.DeleteAcls;
-import io.millrace.metadata.controller.ControllerResponse.AclsDeleted;
-import io.millrace.metadata.controller.ControllerResponse.Done;
+import io.millrace.metadata.command.AccessCommand.CreateAcls;
+import io.millrace.metadata.command.AccessCommand.DeleteAcls;
+import io.millrace.metadata.command.ControllerResponse.AclsDeleted;
+import io.millrace.metadata.command.ControllerResponse.Done;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

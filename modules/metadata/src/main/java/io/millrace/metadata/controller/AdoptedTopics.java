@@ -2,7 +2,7 @@ package io.millrace.metadata.controller;
 
 import io.millrace.config.TopicDefaults;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.StoreCommand.AdoptTopics;
+import io.millrace.metadata.command.StoreCommand.AdoptTopics;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;

@@ -1,10 +1,10 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ReplicaCommand.MoveReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
-import io.millrace.metadata.controller.ReplicaCommand.ReplicaChange;
+import io.millrace.metadata.command.ReplicaCommand.MoveReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.Reassignment;
+import io.millrace.metadata.command.ReplicaCommand.ReplicaChange;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;

@@ -1,10 +1,10 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
-import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
-import io.millrace.metadata.controller.ClusterCommand.SetVoters;
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.ProducerIds;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ClusterCommand.CreateCluster;
+import io.millrace.metadata.command.ClusterCommand.SetVoters;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.ControllerResponse.ProducerIds;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.image.MetadataRecord;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,7 +1,7 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.controller.PartitionDecisions.Decision;
-import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;

@@ -1,9 +1,9 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.LinkCommand.AdvancePromotion;
-import io.millrace.metadata.controller.LinkCommand.BeginPromotion;
-import io.millrace.metadata.controller.LinkCommand.FailOver;
-import io.millrace.metadata.controller.LinkCommand.RollBackPromotion;
+import io.millrace.metadata.command.LinkCommand.AdvancePromotion;
+import io.millrace.metadata.command.LinkCommand.BeginPromotion;
+import io.millrace.metadata.command.LinkCommand.FailOver;
+import io.millrace.metadata.command.LinkCommand.RollBackPromotion;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MetadataRecord;

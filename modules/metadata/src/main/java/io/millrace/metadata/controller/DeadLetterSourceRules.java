@@ -2,9 +2,10 @@ package io.millrace.metadata.controller;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.TopicCommand.AddDeadLetterSources;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

@@ -1,10 +1,10 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
-import io.millrace.metadata.controller.AccessCommand.ExpireDelegationToken;
-import io.millrace.metadata.controller.AccessCommand.RenewDelegationToken;
-import io.millrace.metadata.controller.ControllerResponse.DelegationTokenChanged;
-import io.millrace.metadata.controller.ControllerResponse.Done;
+import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
+import io.millrace.metadata.command.AccessCommand.ExpireDelegationToken;
+import io.millrace.metadata.command.AccessCommand.RenewDelegationToken;
+import io.millrace.metadata.command.ControllerResponse.DelegationTokenChanged;
+import io.millrace.metadata.command.ControllerResponse.Done;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.DelegationToken;
@@ -91,7 +91,8 @@ final class DelegationTokenRules {
         return new ControllerResult(records, new Done());
     }
 
-    /// Deletes the tokens of deleted users, and those that they have created for others: they may know the secrets.
+    /// Deletes the tokens of deleted users, and those that they have created for others: they may know the
+    /// secrets.
     ///
     /// @param principals of the deleted users
     static List<MetadataRecord> revoke(ClusterImage image, Set<String> principals) {

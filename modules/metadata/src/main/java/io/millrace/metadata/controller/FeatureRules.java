@@ -1,10 +1,10 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ClusterCommand.FeatureUpdate;
-import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
-import io.millrace.metadata.controller.ClusterCommand.UpgradeType;
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.ClusterCommand.FeatureUpdate;
+import io.millrace.metadata.command.ClusterCommand.UpdateFeatures;
+import io.millrace.metadata.command.ClusterCommand.UpgradeType;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;

@@ -1,8 +1,8 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.config.TopicSettings;
+import io.millrace.metadata.command.StoreCommand.FollowTopics;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
-import io.millrace.metadata.controller.StoreCommand.FollowTopics;
 import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

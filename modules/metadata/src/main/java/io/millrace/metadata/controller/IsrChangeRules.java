@@ -1,9 +1,9 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
 import io.millrace.metadata.controller.PartitionDecisions.Decision;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
@@ -69,8 +69,8 @@ final class IsrChangeRules {
         return allMay ? Errors.NONE : Errors.INELIGIBLE_REPLICA;
     }
 
-    /// A leader that cannot open its log, or has lost its followers, leaves itself out, so that another replica leads.
-    /// It stays an eligible leader if the others are too few. All of them must have every committed record.
+    /// A leader that cannot open its log, or has lost its followers, leaves itself out, so that another replica
+    /// leads. It stays an eligible leader if the others are too few. All of them must have every committed record.
     private static boolean canTakeOver(List<Integer> members, PartitionState state) {
         return !members.isEmpty() && members.stream().allMatch(state::isVerified);
     }

@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ReplicaCommand.ComparedLogs;
+import io.millrace.metadata.command.ReplicaCommand.ComparedLogs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

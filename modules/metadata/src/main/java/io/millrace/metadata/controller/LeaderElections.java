@@ -3,10 +3,10 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
 import io.millrace.metadata.balance.StoreHealth;
-import io.millrace.metadata.controller.ControllerResponse.ElectedLeader;
-import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.command.ControllerResponse.ElectedLeader;
+import io.millrace.metadata.command.ControllerResponse.LeadersElected;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
@@ -49,8 +49,8 @@ public final class LeaderElections {
     }
 
     /// The partitions with replicas in the ISR that are on a full disk, while enough others have space. In a
-    /// preferred election they leave the ISR, so that no commit waits for them, and another replica leads. Also the
-    /// tiered partitions whose leader cannot use the object store, while another replica can.
+    /// preferred election they leave the ISR, so that no commit waits for them, and another replica leads. Also
+    /// the tiered partitions whose leader cannot use the object store, while another replica can.
     ///
     /// @param loads what the nodes report, by id
     public static List<TopicPartitionRef> findImpairedReplicas(ClusterImage image, Map<Integer, NodeLoad> loads) {
@@ -172,8 +172,8 @@ public final class LeaderElections {
         return new ElectedLeader(partition, Errors.NONE, null);
     }
 
-    /// Null if nothing can change: the preferred leader cannot lead, or the leader is on a full disk and too few others
-    /// are in sync.
+    /// Null if nothing can change: the preferred leader cannot lead, or the leader is on a full disk and too few
+    /// others are in sync.
     ///
     /// @param relieved see [#relieved]
     private @Nullable PartitionState electPreferred(PartitionState state, PartitionState relieved, Reports reports) {
@@ -188,7 +188,8 @@ public final class LeaderElections {
         return relieved.equals(state) ? null : relieved;
     }
 
-    /// The partition [#withoutFullDisks], and with a leader that can use the object store if there is such a replica.
+    /// The partition [#withoutFullDisks], and with a leader that can use the object store if there is such a
+    /// replica.
     private PartitionState relieved(Topic topic, PartitionState state, Reports reports) {
         var next = withoutFullDisks(topic, state, reports);
         if (reports.store(next.leader()) != StoreHealth.FAILED) return next;

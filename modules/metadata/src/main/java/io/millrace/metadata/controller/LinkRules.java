@@ -1,26 +1,27 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.LinkCommand.AdvancePromotion;
-import io.millrace.metadata.controller.LinkCommand.AdvanceRewind;
-import io.millrace.metadata.controller.LinkCommand.AlterLink;
-import io.millrace.metadata.controller.LinkCommand.BeginPromotion;
-import io.millrace.metadata.controller.LinkCommand.CopyAcls;
-import io.millrace.metadata.controller.LinkCommand.CreateLink;
-import io.millrace.metadata.controller.LinkCommand.DeleteLink;
-import io.millrace.metadata.controller.LinkCommand.FailOver;
-import io.millrace.metadata.controller.LinkCommand.FollowDeadLetters;
-import io.millrace.metadata.controller.LinkCommand.FollowSource;
-import io.millrace.metadata.controller.LinkCommand.OfLink;
-import io.millrace.metadata.controller.LinkCommand.PartitionUpdate;
-import io.millrace.metadata.controller.LinkCommand.PauseLink;
-import io.millrace.metadata.controller.LinkCommand.ReplaceSource;
-import io.millrace.metadata.controller.LinkCommand.ResumeLink;
-import io.millrace.metadata.controller.LinkCommand.Reverse;
-import io.millrace.metadata.controller.LinkCommand.RollBackPromotion;
-import io.millrace.metadata.controller.LinkCommand.SetExports;
-import io.millrace.metadata.controller.LinkCommand.SetForwarding;
-import io.millrace.metadata.controller.LinkCommand.Unfence;
-import io.millrace.metadata.controller.LinkCommand.UpdateMirrorPartitions;
+import io.millrace.metadata.command.LinkCommand;
+import io.millrace.metadata.command.LinkCommand.AdvancePromotion;
+import io.millrace.metadata.command.LinkCommand.AdvanceRewind;
+import io.millrace.metadata.command.LinkCommand.AlterLink;
+import io.millrace.metadata.command.LinkCommand.BeginPromotion;
+import io.millrace.metadata.command.LinkCommand.CopyAcls;
+import io.millrace.metadata.command.LinkCommand.CreateLink;
+import io.millrace.metadata.command.LinkCommand.DeleteLink;
+import io.millrace.metadata.command.LinkCommand.FailOver;
+import io.millrace.metadata.command.LinkCommand.FollowDeadLetters;
+import io.millrace.metadata.command.LinkCommand.FollowSource;
+import io.millrace.metadata.command.LinkCommand.OfLink;
+import io.millrace.metadata.command.LinkCommand.PartitionUpdate;
+import io.millrace.metadata.command.LinkCommand.PauseLink;
+import io.millrace.metadata.command.LinkCommand.ReplaceSource;
+import io.millrace.metadata.command.LinkCommand.ResumeLink;
+import io.millrace.metadata.command.LinkCommand.Reverse;
+import io.millrace.metadata.command.LinkCommand.RollBackPromotion;
+import io.millrace.metadata.command.LinkCommand.SetExports;
+import io.millrace.metadata.command.LinkCommand.SetForwarding;
+import io.millrace.metadata.command.LinkCommand.Unfence;
+import io.millrace.metadata.command.LinkCommand.UpdateMirrorPartitions;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
@@ -114,7 +115,8 @@ final class LinkRules {
         return set(link);
     }
 
-    /// The leaders of the mirrors find out how their logs differ. The log of delayed records is always another log.
+    /// The leaders of the mirrors find out how their logs differ. The log of delayed records is always another
+    /// log.
     private static ControllerResult replaceSource(ClusterImage image, Link link, String clusterId) {
         var lost = link.source().clusterId();
         if (lost.equals(clusterId)) return ControllerResult.done(List.of());

@@ -1,9 +1,10 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.LoginCommand.AddOwnerGroups;
-import io.millrace.metadata.controller.LoginCommand.CreateTokenWithGroups;
-import io.millrace.metadata.controller.LoginCommand.RevokeSession;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.LoginCommand;
+import io.millrace.metadata.command.LoginCommand.AddOwnerGroups;
+import io.millrace.metadata.command.LoginCommand.CreateTokenWithGroups;
+import io.millrace.metadata.command.LoginCommand.RevokeSession;
 import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

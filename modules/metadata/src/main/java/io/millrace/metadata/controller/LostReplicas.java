@@ -1,8 +1,8 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.ReplicaCommand.ReportLostReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.controller.PartitionDecisions.Decision;
-import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import java.util.LinkedHashMap;
@@ -10,8 +10,8 @@ import java.util.LinkedHashSet;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Decides what happens to replicas whose log directory is gone: they are neither in the ISR nor eligible leaders
-/// any more, even if no other replica has their records. Such a partition has no leader until a replica that has them
-/// returns, or somebody requests an unclean election.
+/// any more, even if no other replica has their records. Such a partition has no leader until a replica that has
+/// them returns, or somebody requests an unclean election.
 final class LostReplicas {
 
     private LostReplicas() {}

@@ -1,16 +1,16 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
-import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
-import io.millrace.metadata.controller.LinkCommand.Creation;
-import io.millrace.metadata.controller.LinkCommand.FollowSource;
-import io.millrace.metadata.controller.LinkCommand.SourceTopic;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.ControllerResponse.TopicsCreated;
+import io.millrace.metadata.command.LinkCommand.Creation;
+import io.millrace.metadata.command.LinkCommand.FollowSource;
+import io.millrace.metadata.command.LinkCommand.SourceTopic;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.NewPartitions;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;

@@ -1,7 +1,7 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
 import io.millrace.metadata.image.MinInSyncReplicas;
@@ -144,8 +144,8 @@ public final class NodeRemoval {
     }
 
     /// Only a replica with all committed records matters. The others must be as many as have to be in sync now, or
-    /// all that the partition has afterwards. That is fewer if no node can replace this one: another node that only
-    /// restarts must not make the removal less safe.
+    /// all that the partition has afterwards. That is fewer if no node can replace this one: another node that
+    /// only restarts must not make the removal less safe.
     private boolean wouldBeScarce(Topic topic, PartitionState state) {
         var complete = LeaderAndIsrRules.completeReplicas(state);
         if (!complete.remove(removedId)) return false;

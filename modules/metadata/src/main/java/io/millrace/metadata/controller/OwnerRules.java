@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.config.GroupSettings;
+import io.millrace.metadata.command.ConfigCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

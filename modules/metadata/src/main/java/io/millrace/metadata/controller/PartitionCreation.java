@@ -1,12 +1,12 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.ControllerResponse.GrownTopic;
+import io.millrace.metadata.command.ControllerResponse.PartitionsCreated;
+import io.millrace.metadata.command.TopicCommand.CreatePartitions;
+import io.millrace.metadata.command.TopicCommand.NewPartitions;
 import io.millrace.metadata.controller.ConfigSchema.ConfigError;
-import io.millrace.metadata.controller.ControllerResponse.GrownTopic;
-import io.millrace.metadata.controller.ControllerResponse.PartitionsCreated;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
 import io.millrace.metadata.controller.ReplicaPlacement.Refused;
-import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;

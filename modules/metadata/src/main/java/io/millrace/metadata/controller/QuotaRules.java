@@ -1,12 +1,12 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.AccessCommand.AlterQuotas;
-import io.millrace.metadata.controller.AccessCommand.QuotaChange;
-import io.millrace.metadata.controller.AccessCommand.QuotaEdit;
-import io.millrace.metadata.controller.AccessCommand.SetExceededDiskQuotas;
-import io.millrace.metadata.controller.ControllerResponse.AlteredQuotas;
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.QuotasAltered;
+import io.millrace.metadata.command.AccessCommand.AlterQuotas;
+import io.millrace.metadata.command.AccessCommand.QuotaChange;
+import io.millrace.metadata.command.AccessCommand.QuotaEdit;
+import io.millrace.metadata.command.AccessCommand.SetExceededDiskQuotas;
+import io.millrace.metadata.command.ControllerResponse.AlteredQuotas;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.ControllerResponse.QuotasAltered;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

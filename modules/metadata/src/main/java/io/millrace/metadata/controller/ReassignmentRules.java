@@ -1,9 +1,9 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ControllerResponse.PartitionsReassigned;
-import io.millrace.metadata.controller.ControllerResponse.ReassignedPartition;
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
+import io.millrace.metadata.command.ControllerResponse.PartitionsReassigned;
+import io.millrace.metadata.command.ControllerResponse.ReassignedPartition;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.Reassignment;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

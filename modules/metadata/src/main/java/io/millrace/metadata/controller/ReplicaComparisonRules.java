@@ -1,8 +1,8 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.ReplicaCommand.ElectByLogs;
+import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.controller.PartitionDecisions.Decision;
-import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

@@ -2,10 +2,10 @@ package io.millrace.metadata.controller;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.LinkCommand.AdvanceRewind;
-import io.millrace.metadata.controller.LinkCommand.Creation;
-import io.millrace.metadata.controller.LinkCommand.ResumeLink;
-import io.millrace.metadata.controller.LinkCommand.ReversedTopic;
+import io.millrace.metadata.command.LinkCommand.AdvanceRewind;
+import io.millrace.metadata.command.LinkCommand.Creation;
+import io.millrace.metadata.command.LinkCommand.ResumeLink;
+import io.millrace.metadata.command.LinkCommand.ReversedTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;

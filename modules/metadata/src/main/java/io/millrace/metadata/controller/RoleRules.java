@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
@@ -10,7 +10,8 @@ import java.util.Optional;
 /// Decides the roles of a node that registers. A node that cannot have the roles it asks for keeps its roles: a
 /// refused registration would take its replicas and its vote offline.
 ///
-/// Invariant: a dedicated controller has no replica, and no change of roles leaves replicated metadata on one disk.
+/// Invariant: a dedicated controller has no replica, and no change of roles leaves replicated metadata on one
+/// disk.
 public final class RoleRules {
 
     private RoleRules() {}

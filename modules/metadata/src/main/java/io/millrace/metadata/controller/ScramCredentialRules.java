@@ -1,8 +1,8 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.AccessCommand.AlterScramCredentials;
-import io.millrace.metadata.controller.ControllerResponse.AlteredScram;
-import io.millrace.metadata.controller.ControllerResponse.ScramAltered;
+import io.millrace.metadata.command.AccessCommand.AlterScramCredentials;
+import io.millrace.metadata.command.ControllerResponse.AlteredScram;
+import io.millrace.metadata.command.ControllerResponse.ScramAltered;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.history.History;
@@ -62,8 +63,8 @@ public final class SkippedEpochs {
         return records;
     }
 
-    /// Skips the producer ids that a lost history may have used, and makes the registry skip schema ids: by the cause
-    /// of the fork, or else by the epoch of `_schemas`.
+    /// Skips the producer ids that a lost history may have used, and makes the registry skip schema ids: by the
+    /// cause of the fork, or else by the epoch of `_schemas`.
     static List<MetadataRecord> afterRollback(ClusterImage image, StoreCommand.SkipIds command) {
         var lossy = Forks.markLossy(image, Fork.Cause.ROLLBACK);
         if (command.nextProducerId() < History.of(image).firstProducerId()) return lossy;

@@ -2,6 +2,8 @@ package io.millrace.metadata.controller;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.controller.ConfigSchema.ConfigError;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

@@ -1,8 +1,10 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.StoreCommand.AdvanceStoreClock;
-import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
-import io.millrace.metadata.controller.StoreCommand.UpdateRemoteLogs;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.StoreCommand;
+import io.millrace.metadata.command.StoreCommand.AdvanceStoreClock;
+import io.millrace.metadata.command.StoreCommand.RemoteLogChange;
+import io.millrace.metadata.command.StoreCommand.UpdateRemoteLogs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

@@ -1,13 +1,13 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
-import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
+import io.millrace.metadata.command.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.command.ControllerResponse.TopicsCreated;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
 import io.millrace.metadata.controller.ReplicaPlacement.Refused;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

@@ -1,9 +1,9 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ControllerResponse.DeletedTopic;
-import io.millrace.metadata.controller.ControllerResponse.TopicsDeleted;
-import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
-import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.metadata.command.ControllerResponse.DeletedTopic;
+import io.millrace.metadata.command.ControllerResponse.TopicsDeleted;
+import io.millrace.metadata.command.TopicCommand.DeleteTopics;
+import io.millrace.metadata.command.TopicCommand.TopicRef;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;

@@ -1,5 +1,7 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.command.TopicCommand;
+import io.millrace.metadata.command.UndoCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

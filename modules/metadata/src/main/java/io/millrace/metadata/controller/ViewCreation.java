@@ -1,7 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.config.ViewSettings;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;

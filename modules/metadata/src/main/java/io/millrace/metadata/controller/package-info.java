@@ -1,9 +1,9 @@
 /// # metadata.controller: the controller's logic
 ///
-/// [Controller] decides which metadata records follow from a [ControllerCommand], and the [ControllerResponse]. It
+/// [Controller] decides which metadata records follow from a `ControllerCommand`, and the `ControllerResponse`. It
 /// dispatches to one class per topic:
 ///
-/// - Cluster and quorum: `ClusterRules`, [VoterSelection], [VoterContacts]
+/// - Cluster and quorum: `ClusterRules`, [VoterSelection]
 /// - Upgrades: `FeatureRules`
 /// - Nodes: `NodeRules`, `NodeRemoval`
 /// - Leaders and ISR: `LeaderAndIsrRules` (shared by the others), `LeaderEligibility`, `IsrChangeRules`,
@@ -13,8 +13,8 @@
 ///   `UnconfirmedPartitions`
 /// - Access control: `ScramCredentialRules`, `DelegationTokenRules`, `AclRules`, `QuotaRules`
 /// - Configs: `ConfigChanges`, `ConfigChangeEffects`, [ConfigSchema], [KafkaConfigSchema]
-/// - Commands: [ClusterCommand], [NodeCommand], [ReplicaCommand], [TopicCommand], [ConfigCommand], [AccessCommand]
-/// - Messages between nodes: the package `codec`
+///
+/// The commands and responses themselves are in `metadata.command`.
 @NullMarked
 package io.millrace.metadata.controller;
 

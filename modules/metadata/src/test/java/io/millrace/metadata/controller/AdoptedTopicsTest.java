@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
+import io.millrace.metadata.command.StoreCommand;
+import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;

@@ -2,14 +2,15 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
-import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
-import io.millrace.metadata.controller.ConfigCommand.ReplaceConfigs;
-import io.millrace.metadata.controller.ReplicaCommand.MoveReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
-import io.millrace.metadata.controller.ReplicaCommand.ReplicaChange;
+import io.millrace.metadata.command.ClusterCommand.CreateCluster;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ConfigCommand.NewConfigs;
+import io.millrace.metadata.command.ConfigCommand.ReplaceConfigs;
+import io.millrace.metadata.command.ReplicaCommand.MoveReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.Reassignment;
+import io.millrace.metadata.command.ReplicaCommand.ReplicaChange;
+import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicPartitionRef;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
-import io.millrace.metadata.controller.ConfigCommand.Op;
+import io.millrace.metadata.command.ConfigCommand.AlterConfigs;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdit;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdits;
+import io.millrace.metadata.command.ConfigCommand.Op;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
-import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ControllerResponse.IsrAltered;
+import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.model.PartitionId;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

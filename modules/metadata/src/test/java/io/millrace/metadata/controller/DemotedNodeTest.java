@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand;
+import io.millrace.metadata.command.ReplicaCommand;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Demotion;
 import io.millrace.metadata.image.Handover;

@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.FeatureUpdate;
-import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
-import io.millrace.metadata.controller.ClusterCommand.UpgradeType;
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.ClusterCommand.FeatureUpdate;
+import io.millrace.metadata.command.ClusterCommand.UpdateFeatures;
+import io.millrace.metadata.command.ClusterCommand.UpgradeType;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.SupportedFeature;
 import java.util.List;

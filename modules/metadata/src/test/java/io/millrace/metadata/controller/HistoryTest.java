@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
-import io.millrace.metadata.controller.ClusterCommand.SetVoters;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ClusterCommand.SetVoters;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.history.History.Ancestry;

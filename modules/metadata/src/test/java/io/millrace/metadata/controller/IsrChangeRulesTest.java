@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
-import io.millrace.metadata.controller.NodeCommand.ResignNode;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ControllerResponse.IsrAltered;
+import io.millrace.metadata.command.NodeCommand.ResignNode;
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import java.util.Arrays;

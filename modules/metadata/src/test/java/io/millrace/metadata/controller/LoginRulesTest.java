@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
-import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
+import io.millrace.metadata.command.AccessCommand.TokenLifetime;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.LoginCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;

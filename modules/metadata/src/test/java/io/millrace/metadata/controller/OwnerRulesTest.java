@@ -2,7 +2,8 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.command.ConfigCommand;
+import io.millrace.metadata.command.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

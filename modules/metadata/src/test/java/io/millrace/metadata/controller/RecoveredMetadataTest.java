@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
-import io.millrace.metadata.controller.ControllerResponse.AssignedNodeId;
-import io.millrace.metadata.controller.ControllerResponse.Done;
-import io.millrace.metadata.controller.ControllerResponse.ProducerIds;
-import io.millrace.metadata.controller.NodeCommand.AllocateNodeId;
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ControllerResponse.AssignedNodeId;
+import io.millrace.metadata.command.ControllerResponse.Done;
+import io.millrace.metadata.command.ControllerResponse.ProducerIds;
+import io.millrace.metadata.command.NodeCommand.AllocateNodeId;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

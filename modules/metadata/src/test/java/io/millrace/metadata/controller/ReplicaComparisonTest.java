@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.SetVoters;
-import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
-import io.millrace.metadata.controller.codec.ControllerCommandCodec;
+import io.millrace.metadata.command.ClusterCommand.SetVoters;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ReplicaCommand;
+import io.millrace.metadata.command.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.command.ReplicaCommand.ElectByLogs;
+import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.command.codec.ControllerCommandCodec;
 import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

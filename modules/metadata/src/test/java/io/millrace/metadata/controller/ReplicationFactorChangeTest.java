@@ -2,8 +2,8 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
-import io.millrace.metadata.controller.ControllerResponse.ConfigsAltered;
+import io.millrace.metadata.command.ClusterCommand.CreateCluster;
+import io.millrace.metadata.command.ControllerResponse.ConfigsAltered;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

@@ -3,11 +3,12 @@ package io.millrace.metadata.controller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
-import io.millrace.metadata.controller.ControllerResponse.AssignedNodeId;
-import io.millrace.metadata.controller.ControllerResponse.ProducerIds;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.NodeCommand.AllocateNodeId;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ControllerResponse.AssignedNodeId;
+import io.millrace.metadata.command.ControllerResponse.ProducerIds;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.NodeCommand.AllocateNodeId;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;

@@ -7,10 +7,10 @@ import static io.millrace.model.NodeRoles.CONTROLLER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.codec.ControllerCommandCodec;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.codec.ControllerCommandCodec;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.placement.NodeSettings;

@@ -1,8 +1,8 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.Node;

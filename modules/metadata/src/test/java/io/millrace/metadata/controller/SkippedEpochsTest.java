@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
-import io.millrace.metadata.controller.ClusterCommand.SetVoters;
-import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
+import io.millrace.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.command.ClusterCommand.SetVoters;
+import io.millrace.metadata.command.StoreCommand;
+import io.millrace.metadata.command.TopicCommand.CreatePartitions;
+import io.millrace.metadata.command.TopicCommand.NewPartitions;
 import io.millrace.metadata.history.EpochGaps;
 import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.history.History;

@@ -3,6 +3,8 @@ package io.millrace.metadata.controller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ManifestSummary;

@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ReplicaCommand;
+import io.millrace.metadata.command.StoreCommand;
+import io.millrace.metadata.command.TopicCommand;
+import io.millrace.metadata.command.UndoCommand;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;

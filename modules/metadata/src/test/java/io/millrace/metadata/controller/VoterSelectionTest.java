@@ -4,7 +4,7 @@ import static io.millrace.metadata.controller.VoterSteps.ALL_WELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
+import io.millrace.metadata.command.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.VoterSelection.Observations;
 import io.millrace.metadata.controller.VoterSelection.Releases;
 import io.millrace.metadata.image.ConfigResource;

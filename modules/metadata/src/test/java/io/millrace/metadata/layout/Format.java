@@ -2,10 +2,10 @@ package io.millrace.metadata.layout;
 
 import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.metadata.activity.ConditionsCodec;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.codec.ControllerCommandCodec;
-import io.millrace.metadata.controller.codec.ControllerResponseCodec;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.codec.ControllerCommandCodec;
+import io.millrace.metadata.command.codec.ControllerResponseCodec;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.OwnerCodec;

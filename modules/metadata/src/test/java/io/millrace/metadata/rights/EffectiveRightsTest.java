@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
 import java.util.List;

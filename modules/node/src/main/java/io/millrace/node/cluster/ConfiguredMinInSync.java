@@ -2,8 +2,8 @@ package io.millrace.node.cluster;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand;
-import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.command.ConfigCommand;
+import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.List;

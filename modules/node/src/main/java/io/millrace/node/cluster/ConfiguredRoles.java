@@ -2,9 +2,9 @@ package io.millrace.node.cluster;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
-import io.millrace.metadata.controller.ConfigCommand;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.ConfigCommand;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.RoleRules;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
@@ -16,8 +16,8 @@ import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
 import java.util.Optional;
 
-/// The roles that the settings of this process ask for. Older releases ignore `process.roles`, so a registered node
-/// may have any value there: it applies only if the operator confirms it. So does `broker` on a new node of a
+/// The roles that the settings of this process ask for. Older releases ignore `process.roles`, so a registered
+/// node may have any value there: it applies only if the operator confirms it. So does `broker` on a new node of a
 /// cluster without dedicated controllers: all its nodes may say that, and some of them have to vote.
 ///
 /// @param names     the items of `process.roles`
@@ -46,8 +46,8 @@ record ConfiguredRoles(List<String> names, boolean mayChange, boolean keepsVoter
         return applies ? NodeRoles.of(names).map(command::withRoles).orElse(command) : command;
     }
 
-    /// The command that drains a new dedicated controller while brokers have all votes. It then gets no vote, so the
-    /// cluster goes on if it is taken away again. A node is new until it has reported its heap.
+    /// The command that drains a new dedicated controller while brokers have all votes. It then gets no vote, so
+    /// the cluster goes on if it is taken away again. A node is new until it has reported its heap.
     Optional<ControllerCommand> standBy(ClusterImage image, int node) {
         var voterRoles = image.properties().voters().stream()
                 .flatMap(id -> image.node(id).stream())

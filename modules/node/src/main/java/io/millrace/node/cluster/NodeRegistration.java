@@ -1,14 +1,14 @@
 package io.millrace.node.cluster;
 
 import io.millrace.log.directory.LogDirectories;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.NodeCommand;
-import io.millrace.metadata.controller.NodeCommand.FenceNode;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
-import io.millrace.metadata.controller.NodeCommand.ResignNode;
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Refused;
+import io.millrace.metadata.command.NodeCommand;
+import io.millrace.metadata.command.NodeCommand.FenceNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.NodeCommand.ResignNode;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Handover;
@@ -119,7 +119,8 @@ public final class NodeRegistration {
         return registration;
     }
 
-    /// Runs on the loop until the metadata has the size of the heap. That may have to wait for the end of an upgrade.
+    /// Runs on the loop until the metadata has the size of the heap. That may have to wait for the end of an
+    /// upgrade.
     private void reportHeap() {
         var image = quorum.image();
         long heapBytes = Runtime.getRuntime().maxMemory();

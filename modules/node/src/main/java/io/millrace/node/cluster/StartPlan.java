@@ -1,12 +1,12 @@
 package io.millrace.node.cluster;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
-import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
-import io.millrace.metadata.controller.StoreCommand.SkipIds;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.command.ReplicaCommand.ReportLostReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ReportReturnedReplicas;
+import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.command.ReplicaCommand.ReturnedReplica;
+import io.millrace.metadata.command.StoreCommand.SkipIds;
 import io.millrace.metadata.history.GuessedHistory;
 import io.millrace.metadata.history.History;
 import io.millrace.metadata.image.ClusterImage;
@@ -56,8 +56,8 @@ record StartPlan(int node, Uuid incarnation, ClusterImage stored, boolean hasDiv
     /// Reports replicas whose log directory is gone. Afterwards they may begin anew.
     record ReportLostDirectory(ReportLostReplicas command) implements Step {}
 
-    /// Sets the other partitions of known topics aside. A forgotten topic id is never used again, but the number of a
-    /// forgotten partition is.
+    /// Sets the other partitions of known topics aside. A forgotten topic id is never used again, but the number
+    /// of a forgotten partition is.
     record SetAsideAllBut(Set<PartitionId> kept) implements Step {}
 
     /// The cluster may be about to delete the records of these topics: by a setting that an operator had replaced,

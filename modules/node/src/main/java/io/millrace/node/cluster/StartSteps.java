@@ -2,11 +2,11 @@ package io.millrace.node.cluster;
 
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.logdir.PartitionName;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
-import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.IsrAltered;
+import io.millrace.metadata.command.ReplicaCommand.ReportReturnedReplicas;
+import io.millrace.metadata.command.ReplicaCommand.ReturnedReplica;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.node.recovery.RecoveryFiles;
@@ -24,8 +24,8 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out the [StartPlan] of a registered node. The methods block on its disks. The caller sends the reports: a
-/// node on its main thread, the simulator with callbacks.
+/// Carries out the [StartPlan] of a registered node. The methods block on its disks. The caller sends the reports:
+/// a node on its main thread, the simulator with callbacks.
 public final class StartSteps {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartSteps.class);

@@ -1,6 +1,6 @@
 package io.millrace.node.restore;
 
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.BlockingLoopCall;
 import io.millrace.node.startup.StartupException;

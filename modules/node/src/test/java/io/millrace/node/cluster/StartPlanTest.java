@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
-import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
-import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.command.ReplicaCommand.ReportLostReplicas;
+import io.millrace.metadata.command.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.history.Forks;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

@@ -3,8 +3,8 @@ package io.millrace.queue.sharestate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

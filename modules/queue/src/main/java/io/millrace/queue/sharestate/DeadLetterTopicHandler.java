@@ -1,7 +1,7 @@
 package io.millrace.queue.sharestate;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.request.RequestContext;

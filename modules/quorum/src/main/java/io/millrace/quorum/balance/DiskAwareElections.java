@@ -1,12 +1,12 @@
 package io.millrace.quorum.balance;
 
 import io.millrace.metadata.balance.NodeLoad;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.LeadersElected;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
 import io.millrace.metadata.controller.LeaderElections;
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.TopicPartitionRef;

@@ -1,9 +1,9 @@
 package io.millrace.quorum.balance;
 
 import io.millrace.metadata.balance.NodeLoad;
-import io.millrace.metadata.controller.AccessCommand.SetExceededDiskQuotas;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ControllerResponse.Done;
+import io.millrace.metadata.command.AccessCommand.SetExceededDiskQuotas;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse.Done;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.QuotaEntity;

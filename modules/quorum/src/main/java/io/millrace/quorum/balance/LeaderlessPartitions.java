@@ -2,10 +2,10 @@ package io.millrace.quorum.balance;
 
 import io.millrace.config.OutageSettings;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ReplicaCommand.ComparedLogs;
+import io.millrace.metadata.command.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.LogPosition;
-import io.millrace.metadata.controller.ReplicaCommand.ComparedLogs;
-import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaComparison;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;

@@ -1,7 +1,7 @@
 package io.millrace.replica.context;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.health.ClockSkew;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;

@@ -1,7 +1,7 @@
 package io.millrace.replica.leader;
 
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Handover;

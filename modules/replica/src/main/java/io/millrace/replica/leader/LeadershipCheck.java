@@ -1,8 +1,8 @@
 package io.millrace.replica.leader;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;

@@ -1,8 +1,8 @@
 package io.millrace.replica.leader;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
-import io.millrace.metadata.controller.StoreCommand.UpdateRemoteLogs;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.StoreCommand.RemoteLogChange;
+import io.millrace.metadata.command.StoreCommand.UpdateRemoteLogs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

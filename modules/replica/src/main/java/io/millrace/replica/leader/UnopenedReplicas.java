@@ -1,11 +1,11 @@
 package io.millrace.replica.leader;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
-import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
-import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
-import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.command.ReplicaCommand.IsrChange;
+import io.millrace.metadata.command.ReplicaCommand.IsrMember;
+import io.millrace.metadata.command.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;

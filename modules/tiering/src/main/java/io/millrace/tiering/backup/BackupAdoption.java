@@ -1,9 +1,9 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.controller.AdoptedTopics;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.model.Promise;
 import io.millrace.model.Task;
 import java.util.ArrayList;

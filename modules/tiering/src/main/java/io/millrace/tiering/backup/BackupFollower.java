@@ -1,7 +1,7 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.controller.FollowedTopics;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;

@@ -1,7 +1,7 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;

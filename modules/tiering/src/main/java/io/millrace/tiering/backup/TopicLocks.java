@@ -1,6 +1,6 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.controller.UndoCommand;
+import io.millrace.metadata.command.UndoCommand;
 import io.millrace.metadata.image.TopicLock;
 import io.millrace.model.Task;
 import io.millrace.tiering.access.StoreAccess;

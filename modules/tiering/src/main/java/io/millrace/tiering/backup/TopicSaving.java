@@ -1,6 +1,6 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.controller.UndoCommand;
+import io.millrace.metadata.command.UndoCommand;
 import io.millrace.metadata.image.Deletion;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicLock;

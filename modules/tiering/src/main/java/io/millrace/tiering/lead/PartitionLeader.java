@@ -1,6 +1,6 @@
 package io.millrace.tiering.lead;
 
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.Result;
 import io.millrace.model.Task;

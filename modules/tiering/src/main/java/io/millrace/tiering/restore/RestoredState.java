@@ -1,8 +1,8 @@
 package io.millrace.tiering.restore;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand;
-import io.millrace.metadata.controller.TopicCommand;
+import io.millrace.metadata.command.ConfigCommand;
+import io.millrace.metadata.command.TopicCommand;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSources;

@@ -1,8 +1,8 @@
 package io.millrace.tiering.restore;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.TopicCommand;
-import io.millrace.metadata.controller.UndoCommand;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.TopicCommand;
+import io.millrace.metadata.command.UndoCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

@@ -1,7 +1,7 @@
 package io.millrace.tiering.restore;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Deletion;

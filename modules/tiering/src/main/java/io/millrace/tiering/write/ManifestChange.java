@@ -1,7 +1,7 @@
 package io.millrace.tiering.write;
 
 import io.millrace.log.EpochHistory;
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
@@ -120,8 +120,8 @@ public final class ManifestChange {
         if (!object.chunks().isEmpty()) dropped.add(ObjectKeys.of(partition, object.id(), ObjectKeys.Kind.LOG));
     }
 
-    /// Like [#drop], for an object that has not expired. An inherited object may have records that a restore has not
-    /// adopted, so it is left to a sweep.
+    /// Like [#drop], for an object that has not expired. An inherited object may have records that a restore has
+    /// not adopted, so it is left to a sweep.
     public void replace(RemoteObject object) {
         if (!leadership.mayBeInherited(object.id())) drop(object);
     }
@@ -131,7 +131,8 @@ public final class ManifestChange {
         if (page instanceof Page.Stored stored) dropList(stored.ref(), ObjectKeys.Kind.PAGE);
     }
 
-    /// A restore adopts no manifests and pages, so that it can be repeated. A sweep tells whether there was a restore.
+    /// A restore adopts no manifests and pages, so that it can be repeated. A sweep tells whether there was a
+    /// restore.
     private void dropList(ObjectRef list, ObjectKeys.Kind kind) {
         if (!leadership.mayBeInherited(list.id())) dropped.add(ObjectKeys.of(partition, list.id(), kind));
     }

@@ -1,8 +1,8 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.NodeCommand.FenceNode;
-import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.NodeCommand.FenceNode;
+import io.millrace.metadata.command.NodeCommand.ResignNode;
 import io.millrace.metadata.image.Handover;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;

@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.config.DemotionSettings;
-import io.millrace.metadata.controller.ClusterCommand;
+import io.millrace.metadata.command.ClusterCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;

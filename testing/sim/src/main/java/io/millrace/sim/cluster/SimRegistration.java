@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.NodeRoles;

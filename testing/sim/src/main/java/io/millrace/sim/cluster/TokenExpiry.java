@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
-import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
+import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
+import io.millrace.metadata.command.AccessCommand.TokenLifetime;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.SimulationContext;
@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 
-/// Creates delegation tokens that expire within seconds. None is deleted before its time, and all are in the end. The
-/// wall clocks of the nodes must agree. Simulated clients do not log in, so the nodes send the commands.
+/// Creates delegation tokens that expire within seconds. None is deleted before its time, and all are in the end.
+/// The wall clocks of the nodes must agree. Simulated clients do not log in, so the nodes send the commands.
 final class TokenExpiry implements Workload {
 
     private static final int STEP_MS = 250;

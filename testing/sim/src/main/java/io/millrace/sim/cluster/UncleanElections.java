@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicPartitionRef;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.Reassignment;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.sim.host.SimulationContext;

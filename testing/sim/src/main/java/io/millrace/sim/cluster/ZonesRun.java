@@ -1,7 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.config.ServerSettings;
-import io.millrace.metadata.controller.NodeCommand;
+import io.millrace.metadata.command.NodeCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.Node;

@@ -1,7 +1,7 @@
 package io.millrace.sim.restore;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.RemoteLogs;
 import io.millrace.metadata.image.Topic;

@@ -1,12 +1,12 @@
 package io.millrace.sim.scenario;
 
+import io.millrace.metadata.command.ControllerCommand;
+import io.millrace.metadata.command.ControllerResponse;
+import io.millrace.metadata.command.NodeCommand.ActivateNode;
+import io.millrace.metadata.command.NodeCommand.FenceNode;
+import io.millrace.metadata.command.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.KafkaConfigSchema;
-import io.millrace.metadata.controller.NodeCommand.ActivateNode;
-import io.millrace.metadata.controller.NodeCommand.FenceNode;
-import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;

@@ -2,8 +2,8 @@ package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.metadata.controller.ClusterCommand;
-import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.command.ClusterCommand;
+import io.millrace.metadata.command.ControllerResponse;
 import io.millrace.model.Promise;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

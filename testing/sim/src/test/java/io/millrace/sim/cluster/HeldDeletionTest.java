@@ -3,8 +3,8 @@ package io.millrace.sim.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
-import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.metadata.command.TopicCommand.DeleteTopics;
+import io.millrace.metadata.command.TopicCommand.TopicRef;
 import io.millrace.model.Result;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.storage.StorageAnswer;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
-import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.metadata.command.TopicCommand.DeleteTopics;
+import io.millrace.metadata.command.TopicCommand.TopicRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.replica.read.TimeResult;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
-import io.millrace.metadata.controller.ConfigCommand.Op;
-import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.command.ConfigCommand.AlterConfigs;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdit;
+import io.millrace.metadata.command.ConfigCommand.ConfigEdits;
+import io.millrace.metadata.command.ConfigCommand.Op;
+import io.millrace.metadata.command.ControllerCommand;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.PartitionId;

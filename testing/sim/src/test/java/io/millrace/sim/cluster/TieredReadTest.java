@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.EpochEnd;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
-import io.millrace.metadata.controller.TopicCommand.CreateTopics;
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
-import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.TopicCommand.CreateTopics;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.NewTopic;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;

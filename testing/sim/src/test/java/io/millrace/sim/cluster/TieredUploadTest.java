@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
-import io.millrace.metadata.controller.ReplicaCommand.Election;
-import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
-import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
-import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
-import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.metadata.command.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.command.ReplicaCommand.Election;
+import io.millrace.metadata.command.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.command.ReplicaCommand.Reassignment;
+import io.millrace.metadata.command.TopicCommand.DeleteTopics;
+import io.millrace.metadata.command.TopicCommand.TopicRef;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.sim.store.StoreFault;

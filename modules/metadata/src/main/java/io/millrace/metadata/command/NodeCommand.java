@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
@@ -27,7 +27,7 @@ public sealed interface NodeCommand extends ControllerCommand {
     /// @param previousIncarnation the previous incarnation that this one knows of; `Uuid.ZERO_UUID` for none. The
     ///                            command is rejected if another one is registered, because requests of a dead
     ///                            process may arrive after those of its successor
-    /// @param roles               the roles to take unless [RoleRules] finds an obstacle; null to keep the roles
+    /// @param roles               the roles to take unless `RoleRules` finds an obstacle; null to keep the roles
     record RegisterNode(
             int id,
             Uuid incarnation,

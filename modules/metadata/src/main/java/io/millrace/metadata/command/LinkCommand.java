@@ -1,6 +1,6 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
-import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.command.TopicCommand.CreationDefaults;
 import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.Export;
 import io.millrace.metadata.image.Link;
@@ -58,7 +58,7 @@ public sealed interface LinkCommand extends ControllerCommand {
 
     /// @param id       of the mirror; a new id if it is to be created
     /// @param name     of the mirror
-    /// @param settings all that [MirrorSettings#isFollowed]
+    /// @param settings all that `MirrorSettings.isFollowed`
     /// @param splits   those that are new or have changed
     record SourceTopic(
             Uuid id,

@@ -1,9 +1,9 @@
-package io.millrace.metadata.controller.codec;
+package io.millrace.metadata.command.codec;
 
-import io.millrace.metadata.controller.TopicCommand;
-import io.millrace.metadata.controller.TopicCommand.ChangeSplit;
-import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
+import io.millrace.metadata.command.TopicCommand;
+import io.millrace.metadata.command.TopicCommand.ChangeSplit;
+import io.millrace.metadata.command.TopicCommand.CreatePartitions;
+import io.millrace.metadata.command.TopicCommand.NewPartitions;
 import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.layout.FieldReader;
 import io.millrace.metadata.layout.FieldWriter;

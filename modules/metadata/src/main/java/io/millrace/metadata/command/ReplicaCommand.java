@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.image.TopicPartitionRef;
@@ -77,8 +77,8 @@ public sealed interface ReplicaCommand extends ControllerCommand {
     /// @param partitionEpoch the partition epoch in which the partition lost its last complete replica, this one
     record ReturnedReplica(PartitionId partition, int partitionEpoch) {}
 
-    /// Asks for a [ReplicaComparison], because a follower has records that its leader lacks. The partitions have no
-    /// leader until then. Response: [ControllerResponse.IsrAltered], one item per partition.
+    /// Asks for a `ReplicaComparison`, because a follower has records that its leader lacks. The partitions have
+    /// no leader until then. Response: [ControllerResponse.IsrAltered], one item per partition.
     record RequestComparison(List<DisputedEpoch> partitions) implements ReplicaCommand {
 
         public RequestComparison {
@@ -90,7 +90,8 @@ public sealed interface ReplicaCommand extends ControllerCommand {
     ///     that has not begun is of metadata that the quorum has lost: the partition only skips past it
     record DisputedEpoch(PartitionId partition, int leaderEpoch) {}
 
-    /// Applies the results of [ReplicaComparison]s. Response: [ControllerResponse.IsrAltered], one item per partition.
+    /// Applies the results of `ReplicaComparison`s. Response: [ControllerResponse.IsrAltered], one item per
+    /// partition.
     record ElectByLogs(List<ComparedLogs> partitions) implements ReplicaCommand {
 
         public ElectByLogs {
@@ -98,7 +99,7 @@ public sealed interface ReplicaCommand extends ControllerCommand {
         }
     }
 
-    /// The result of a [ReplicaComparison]. It applies only in this partition epoch.
+    /// The result of a `ReplicaComparison`. It applies only in this partition epoch.
     ///
     /// @param leader    [PartitionState#NO_LEADER] if the partition has to wait for an absent replica
     /// @param isUnclean whether records are given up

@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 /// A request to the controller. Random values and settings of the requesting node are arguments, so that decisions
 /// are deterministic.

@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
@@ -37,7 +37,7 @@ public sealed interface StoreCommand extends ControllerCommand {
     /// Group offsets and schemas are back, see [RemoteLogs#isRestoring].
     record CompleteRestore() implements StoreCommand {}
 
-    /// A read-only cluster takes topics over from a backup, see [FollowedTopics].
+    /// A read-only cluster takes topics over from a backup, see `FollowedTopics`.
     ///
     /// @param source builds an image with these topics as they are in the backup, and tombstones of deleted topics
     record FollowTopics(List<MetadataRecord> source) implements StoreCommand {
@@ -47,7 +47,7 @@ public sealed interface StoreCommand extends ControllerCommand {
         }
     }
 
-    /// A recovered quorum takes topics from a backup that is newer than its metadata, see [AdoptedTopics].
+    /// A recovered quorum takes topics from a backup that is newer than its metadata, see `AdoptedTopics`.
     ///
     /// @param source builds an image with these topics as they are in the backup, the defaults of topics, and
     ///               tombstones of deleted topics
@@ -64,7 +64,7 @@ public sealed interface StoreCommand extends ControllerCommand {
     record CompleteRecovery(long clockMs) implements StoreCommand {}
 
     /// A node has found metadata that the quorum has lost, in a backup or on its disk, see
-    /// [SkippedEpochs#afterRollback].
+    /// `SkippedEpochs.afterRollback`.
     ///
     /// @param nextProducerId that of the lost metadata
     /// @param wallMs         the time at `node`

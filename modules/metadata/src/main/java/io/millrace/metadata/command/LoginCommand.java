@@ -1,6 +1,6 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
-import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
+import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.metadata.image.ClusterImage;
 import java.util.List;
@@ -20,7 +20,7 @@ public record VoterContacts(List<Integer> voters, List<Integer> inContact, List<
 
     /// Whether there would be no majority without `node`: now, or after the change in progress. A voter that was
     /// removed from the cluster does not count, because its process is about to end.
-    boolean isNeededForMajority(int node, ClusterImage image) {
+    public boolean isNeededForMajority(int node, ClusterImage image) {
         // an even number is a handover, which needs all of them: see VoterSelection
         if (pending.size() % 2 == 0 && pending.contains(node)) return true;
         long others = inContact.stream()

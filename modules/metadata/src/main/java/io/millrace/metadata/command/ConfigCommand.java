@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.owner.OwnerChange;

@@ -1,11 +1,11 @@
-package io.millrace.metadata.controller.codec;
+package io.millrace.metadata.command.codec;
 
-import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
-import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
-import io.millrace.metadata.controller.LoginCommand;
-import io.millrace.metadata.controller.LoginCommand.AddOwnerGroups;
-import io.millrace.metadata.controller.LoginCommand.CreateTokenWithGroups;
-import io.millrace.metadata.controller.LoginCommand.RevokeSession;
+import io.millrace.metadata.command.AccessCommand.CreateDelegationToken;
+import io.millrace.metadata.command.AccessCommand.TokenLifetime;
+import io.millrace.metadata.command.LoginCommand;
+import io.millrace.metadata.command.LoginCommand.AddOwnerGroups;
+import io.millrace.metadata.command.LoginCommand.CreateTokenWithGroups;
+import io.millrace.metadata.command.LoginCommand.RevokeSession;
 import io.millrace.metadata.layout.FieldReader;
 import io.millrace.metadata.layout.FieldWriter;
 

@@ -1,8 +1,8 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.command.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
@@ -50,9 +50,9 @@ public sealed interface TopicCommand extends ControllerCommand {
         }
 
         /// The entries of `configs` that say who creates a view. They are not stored as settings.
-        static final String CREATOR = "view.creator";
+        public static final String CREATOR = "view.creator";
 
-        static final String CREATOR_HOST = "view.creator.host";
+        public static final String CREATOR_HOST = "view.creator.host";
 
         /// The same view with its creator, whatever the client has sent as such. Needs
         /// [io.millrace.metadata.image.ClusterLevel#PROVENANCE].
@@ -63,7 +63,7 @@ public sealed interface TopicCommand extends ControllerCommand {
             return new NewTopic(name, id, partitions, replicationFactor, assignments, all);
         }
 
-        Optional<Client> creator() {
+        public Optional<Client> creator() {
             var host = Objects.requireNonNullElse(setting(CREATOR_HOST), "");
             return Optional.ofNullable(setting(CREATOR)).map(principal -> new Client(principal, host));
         }

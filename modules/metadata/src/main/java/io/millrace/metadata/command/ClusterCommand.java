@@ -1,4 +1,4 @@
-package io.millrace.metadata.controller;
+package io.millrace.metadata.command;
 
 import io.millrace.model.InsertionOrdered;
 import java.util.List;
@@ -10,7 +10,7 @@ public sealed interface ClusterCommand extends ControllerCommand {
     /// Creates the cluster; rejected if it exists already. Response: [ControllerResponse.Done].
     record CreateCluster(String clusterId) implements ClusterCommand {}
 
-    /// Sets the voters of the metadata quorum; see [VoterSelection]. Response: [ControllerResponse.Done].
+    /// Sets the voters of the metadata quorum; see `VoterSelection`. Response: [ControllerResponse.Done].
     record SetVoters(List<Integer> voters) implements ClusterCommand {
 
         public SetVoters {
