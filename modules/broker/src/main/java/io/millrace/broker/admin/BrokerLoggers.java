@@ -5,7 +5,9 @@ import io.millrace.model.LoggerLevels.Level;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -28,6 +30,8 @@ final class BrokerLoggers {
 
     private static final String LEVELS =
             Arrays.stream(Level.values()).map(Level::name).sorted().collect(Collectors.joining(", "));
+
+    private static final Pattern MODULE_AND_CLASS = Pattern.compile("(io\\.millrace\\.[a-z]++)[a-z.]*(\\.[A-Z]\\w*)");
 
     /// Why a request for the loggers is refused.
     record Refusal(Errors code, String message) {}
@@ -71,15 +75,27 @@ final class BrokerLoggers {
         if (refusal != null) return Optional.of(refusal);
         var existing = new TreeSet<>(levels.all().keySet());
         for (var change : resource.configs()) {
-            refusal = validate(change, existing.contains(change.name()));
+            refusal = validate(change, existing.contains(currentName(change.name(), existing)));
             if (refusal != null) return Optional.of(refusal);
         }
         if (validateOnly) return Optional.empty();
         for (var change : resource.configs()) {
-            if (change.configOperation() == DELETE) levels.reset(change.name());
-            else levels.set(change.name(), Level.valueOf(change.value()));
+            var name = currentName(change.name(), existing);
+            if (change.configOperation() == DELETE) levels.reset(name);
+            else levels.set(name, Level.valueOf(change.value()));
         }
         return Optional.empty();
+    }
+
+    /// A logger has the name of its class, and classes move between the packages of their module. So that scripts
+    /// go on working, an unknown name stands for the logger of the same class and module, if there is exactly one.
+    private static String currentName(String name, Set<String> existing) {
+        var parts = MODULE_AND_CLASS.matcher(name);
+        if (existing.contains(name) || !parts.matches()) return name;
+        var moved = existing.stream()
+                .filter(other -> other.startsWith(parts.group(1) + ".") && other.endsWith(parts.group(2)))
+                .toList();
+        return moved.size() == 1 ? moved.getFirst() : name;
     }
 
     private static @Nullable Refusal validate(AlterableConfig change, boolean exists) {

@@ -68,6 +68,19 @@ class BrokerLoggersTest {
         assertEquals(LoggerLevels.Level.INFO, levels.get("io.millrace.log.Log"));
     }
 
+    @Test
+    void theNameOfAClassThatHasMovedWithinItsModuleStillWorks() {
+        levels.put("io.millrace.replica.fetch.ReplicaFetcher", LoggerLevels.Level.INFO);
+
+        var former = changes(change("io.millrace.replica.ReplicaFetcher", "DEBUG", 0));
+        assertEquals(Optional.empty(), loggers.alter(former, false));
+        assertEquals(LoggerLevels.Level.DEBUG, levels.get("io.millrace.replica.fetch.ReplicaFetcher"));
+        assertEquals(
+                Optional.of(
+                        new Refusal(Errors.INVALID_CONFIG, "Logger io.millrace.log.ReplicaFetcher does not exist!")),
+                loggers.alter(changes(change("io.millrace.log.ReplicaFetcher", "DEBUG", 0)), false));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             io.millrace.log.Log | debug | 0 | INVALID_CONFIG  | Cannot set the log level of io.millrace.log.Log to debug as it is not a supported log level. Valid log levels are DEBUG, ERROR, FATAL, INFO, TRACE, WARN
