@@ -77,7 +77,7 @@ final class CorruptReplicas {
 
     /// What a follower does with the first response of its leader in an epoch: truncates its log where the
     /// corruption begins. Null if it has nothing to restore.
-    FollowerState.@Nullable Action restoration(Partition partition) {
+    Follower.@Nullable Action restoration(Partition partition) {
         if (!partition.hasCorruptRecords() || !isExcluded(partition)) return null;
         long end = partition.firstCorruptOffset();
         LOG.warn(

@@ -138,7 +138,7 @@ final class ReplicaRole {
     }
 
     /// See [CorruptReplicas#restoration].
-    FollowerState.@Nullable Action restoration() {
+    Follower.@Nullable Action restoration() {
         return replication.restoration(partition);
     }
 

@@ -262,7 +262,7 @@ final class ShardReplication implements ValidationQueue.Threads {
     }
 
     /// See [CorruptReplicas#restoration].
-    FollowerState.@Nullable Action restoration(Partition partition) {
+    Follower.@Nullable Action restoration(Partition partition) {
         return corruptReplicas.restoration(partition);
     }
 

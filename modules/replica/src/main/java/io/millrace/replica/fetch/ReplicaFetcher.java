@@ -125,7 +125,7 @@ final class ReplicaFetcher {
 
     boolean has(Follower follower) {
         var state = states.get(follower.id());
-        return state != null && state.follower == follower;
+        return state != null && state.follower.equals(follower);
     }
 
     boolean isEmpty() {
