@@ -167,7 +167,7 @@ public final class ApiTable {
                 : shards.all().stream()
                         .map(shard -> new AccessDecisions(rules, shard::image))
                         .toList();
-        fetchHandler = context.fetchHandler();
+        fetchHandler = context.newFetchHandler();
         clients = new ClientRecorder(shards);
         splits = new SplitRuntime(shardContext, shards, quorum, context.delayedQueries());
         var telemetry = new TelemetryHandlers(
@@ -192,13 +192,13 @@ public final class ApiTable {
         var transactions = context.transactions();
         var shareStates = new ShareStateHandlers(context.shares());
         var shareStore = context.shares().stateStore();
-        var shareRequests = context.shareRequests();
+        var shareRequests = context.newShareRequests();
         this.shareDeliveries = shareRequests.deliveries();
-        var producerIds = context.producerIds();
+        var producerIds = context.newProducerIdAllocators();
         var producerIdOnDemand = ProducerIdOnDemand.of(transactions, producerIds);
         var queues = new EnumMap<ApiKeys, RequestQueue>(ApiKeys.class);
         Function<ApiKeys, RequestQueue> queueOf = api -> queues.computeIfAbsent(api, _ -> new RequestQueue(loops));
-        operations = new OperationTable(context, clients, splits, queueOf);
+        operations = new OperationTable(context, clients, splits, shareRequests, queueOf);
 
         register(ApiKeys.PRODUCE, 3, 13, splits.produce(new ProduceHandler(shards, transactions.coordinatorClient())));
         register(ApiKeys.FETCH, 4, 18, splits.fetch(fetchHandler));

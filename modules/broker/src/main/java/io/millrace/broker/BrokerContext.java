@@ -115,7 +115,8 @@ public record BrokerContext(
         return limits.mayDeleteTopics();
     }
 
-    FetchHandler fetchHandler() {
+    /// A node has only one, since it holds the fetch sessions.
+    FetchHandler newFetchHandler() {
         var handler = new FetchHandler(
                 shards,
                 new ColdReads(FileTaskRunner.of(shardContext)),
@@ -128,7 +129,8 @@ public record BrokerContext(
         return handler;
     }
 
-    ShareRequests shareRequests() {
+    /// A node has only one, since it holds the state of all deliveries to share groups.
+    ShareRequests newShareRequests() {
         var coldReads = new ColdReads(FileTaskRunner.of(shardContext));
         var reader = shardContext.codecs().reader();
         var context = new DeliveryContext(
@@ -142,7 +144,7 @@ public record BrokerContext(
         return requests;
     }
 
-    List<ProducerIdAllocator> producerIds() {
+    List<ProducerIdAllocator> newProducerIdAllocators() {
         return shards.all().stream()
                 .map(shard -> new ProducerIdAllocator(quorum, shard.loop(), nodeId()))
                 .toList();

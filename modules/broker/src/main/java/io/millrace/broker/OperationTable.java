@@ -51,6 +51,7 @@ import io.millrace.model.link.LinkRequest;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.queue.api.DeliveryCountsHandler;
+import io.millrace.queue.api.ShareRequests;
 import io.millrace.queue.retention.GroupPositionsHandler;
 import io.millrace.queue.retention.OtherReadersHandler;
 import io.millrace.queue.retention.TopicUseHandler;
@@ -78,6 +79,7 @@ final class OperationTable {
             BrokerContext broker,
             ClientRecorder clients,
             SplitRuntime splits,
+            ShareRequests shareRequests,
             Function<ApiKeys, RequestQueue> queueOf) {
         this.broker = broker;
         addCluster();
@@ -87,7 +89,7 @@ final class OperationTable {
         addActivity(clients, splits, queueOf.apply(ApiKeys.DESCRIBE_CLUSTER));
         addDelayedRecords();
         addGroups(clients, queueOf.apply(ApiKeys.LIST_GROUPS));
-        addShareGroups();
+        addShareGroups(shareRequests);
     }
 
     private void addCluster() {
@@ -212,10 +214,9 @@ final class OperationTable {
 
     /// Below the feature level of share groups, the tags of these operations are ignored, and the carrier's
     /// handler answers `UNSUPPORTED_VERSION`.
-    private void addShareGroups() {
+    private void addShareGroups(ShareRequests shareRequests) {
         var level = ClusterLevel.SHARE_GROUPS;
-        var counts = new DeliveryCountsHandler(
-                broker.shareRequests(), broker.shares().stateStore());
+        var counts = new DeliveryCountsHandler(shareRequests, broker.shares().stateStore());
         addFrom(level, DELIVERY_COUNTS, Permission.sameAsCarrier(), Audit.changesNothing(), counts::answer);
         var topicUse = new TopicUseHandler(broker.configs());
         addFrom(level, TOPIC_USE, Permission.filteredByHandler(), Audit.changesNothing(), topicUse::answer);

@@ -39,7 +39,8 @@ class OperationQueuesTest {
         fixture = new BrokerFixture(dir, 1);
         var broker = fixture.brokerContext(null, fixture.groupCoordinator(), fixture.transactionCoordinator());
         var splits = new SplitRuntime(broker.shardContext(), broker.shards(), broker.quorum(), broker.delayedQueries());
-        table = new OperationTable(broker, new ClientRecorder(broker.shards()), splits, this::queueOf);
+        var clients = new ClientRecorder(broker.shards());
+        table = new OperationTable(broker, clients, splits, broker.newShareRequests(), this::queueOf);
     }
 
     @ParameterizedTest
