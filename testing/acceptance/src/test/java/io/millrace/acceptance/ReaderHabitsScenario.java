@@ -88,6 +88,11 @@ class ReaderHabitsScenario {
     private static final String BRIEF_ALERTS =
             "Millrace(Down|GroupStands|LinkLagUnknown|LinkTroubled)|" + RESTORE_ALERT;
 
+    /// These groups always lag by a record in each partition. If the first scrape has seen less than that,
+    /// `MillraceGroupStands` is pending until that scrape is half an hour old. It fires only if the lag goes on
+    /// growing.
+    private static final String ONE_TOO_LOW_GROUPS = "group=~'.*one_too_low.*'";
+
     /// It remembers the retries at the start of a cluster for longer than the test takes.
     private static final String START_ALERT = "MillraceRefusesRequests";
 
@@ -231,7 +236,11 @@ class ReaderHabitsScenario {
         findings.addAll(prometheus.query(ever.formatted(MACHINE_ALERTS, "firing")));
         var mayBePending = String.join("|", MACHINE_ALERTS, BRIEF_ALERTS, START_ALERT);
         findings.addAll(prometheus.query(ever.formatted(mayBePending, "pending")));
-        awaitNone("stays pending", () -> prometheus.query("ALERTS{alertname=~'" + BRIEF_ALERTS + "'}"));
+        var lasting = "ALERTS{alertname=~'%s'} unless ALERTS{alertname='MillraceGroupStands', %s}"
+                .formatted(BRIEF_ALERTS, ONE_TOO_LOW_GROUPS);
+        awaitNone("stays pending", () -> prometheus.query(lasting));
+        var growing = "delta(millrace:group_unread_records{%s}[10s]) > 0".formatted(ONE_TOO_LOW_GROUPS);
+        awaitNone("falls behind", () -> prometheus.query(growing));
     }
 
     private void writeToAll(int round) {
