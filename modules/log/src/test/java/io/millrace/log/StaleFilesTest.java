@@ -93,6 +93,31 @@ class StaleFilesTest {
         assertEquals(records, table.records());
     }
 
+    /// The only batch has offset 13, and had offset 5 before the merges: one flipped bit would look the same.
+    @Test
+    void anEarlierTimeIndexDoesNotMakeAMergedSegmentLookCorrupt() throws IOException {
+        var table = new CompactionFixture();
+        var rig = table.rig;
+        var earlier = new TreeMap<Path, byte[]>();
+        var index = rig.file(0, LogFileNames.TIME_INDEX_SUFFIX);
+        var second = rig.file(6, LogFileNames.LOG_SUFFIX);
+        for (int offset = 0; offset < 14; offset++) {
+            rig.clock.advance(10);
+            table.put("a=" + offset);
+            if (offset != 5 && offset != 7 && offset != 13) continue;
+            table.roll();
+            rig.work.runDelayed();
+            if (offset == 7) for (var file : List.of(index, second)) earlier.put(file, rig.disk.bytes(file));
+            table.clean();
+        }
+        var records = table.records();
+        rig.kill();
+        earlier.forEach(rig.disk::replaceContent);
+
+        assertEquals(List.of(), rig.open().quarantinedRanges());
+        assertEquals(records, table.records());
+    }
+
     /// A power failure has undone the last rename of a compaction, so nothing overwrites the earlier segment.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -17,12 +17,15 @@ record SegmentEnd(long offset, int epoch, boolean mayBeFlipped) {
     /// Reads the headers, and verifies the batches that go beyond `nextBase`.
     ///
     /// No checksum covers the base offset of a batch. So a last batch that follows a gap may be corrupt, and
-    /// counts only if `isExpected` accepts its end. If one bit explains it, the time index has to agree too.
+    /// counts only if `isExpected` accepts its end. If one bit explains it, the time index has to agree too,
+    /// unless that index is of an earlier version of the segment: its last timestamp is not that of any batch.
     static SegmentEnd read(Disk disk, Segment segment, long nextBase, LongPredicate isExpected) throws IOException {
         var certain = new SegmentEnd(segment.baseOffset(), -1, false);
         var last = certain;
         long indexed = segment.timeIndex().readLastOffset();
-        boolean fitsIndex = indexed < 0;
+        long indexedMs = segment.timeIndex().lastTimestampMs();
+        boolean hasIndexedOffset = false;
+        boolean hasIndexedTime = false;
         try (var file = disk.openToRead(segment.files().recordFile())) {
             var cursor = BatchCursor.headers(file, 0, segment.sizeBytes(), segment.baseOffset());
             while (cursor.next()) {
@@ -33,8 +36,10 @@ record SegmentEnd(long offset, int epoch, boolean mayBeFlipped) {
                 boolean mayBeFlipped = unflipped >= previous.offset && Long.bitCount(base ^ unflipped) == 1;
                 last = new SegmentEnd(cursor.nextOffset(), cursor.header().partitionLeaderEpoch(), mayBeFlipped);
                 certain = base == previous.offset ? last : previous;
-                fitsIndex |= cursor.header().lastOffset() == indexed;
+                hasIndexedOffset |= cursor.header().lastOffset() == indexed;
+                hasIndexedTime |= cursor.header().maxTimestampMs() == indexedMs;
             }
+            boolean fitsIndex = indexed < 0 || hasIndexedOffset || !hasIndexedTime;
             return cursor.problem().isEmpty() && (fitsIndex || !last.mayBeFlipped) && isExpected.test(last.offset)
                     ? last
                     : certain;
