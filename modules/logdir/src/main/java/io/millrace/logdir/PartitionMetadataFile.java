@@ -42,10 +42,15 @@ public final class PartitionMetadataFile {
     }
 
     private static Optional<Uuid> readBackup(Disk disk, Path dir) throws IOException {
-        if (!disk.isDirectory(dir)) return Optional.empty();
+        return readBackups(disk, dir).stream().findFirst();
+    }
+
+    /// The topic ids of all backups. They differ from the file if files of an earlier topic are back.
+    public static List<Uuid> readBackups(Disk disk, Path dir) throws IOException {
+        if (!disk.isDirectory(dir)) return List.of();
         return disk.list(dir).stream()
                 .flatMap(name -> parseAfter(LogFileNames.TOPIC_ID_PREFIX, name).stream())
-                .findFirst();
+                .toList();
     }
 
     private static Optional<Uuid> parseAfter(String prefix, String text) {

@@ -309,6 +309,11 @@ public final class LogDirectory implements AutoCloseable {
         return StoredPartition.listIn(dir, disk);
     }
 
+    /// The ids of the topics whose logs have used the directory of a partition. Blocks.
+    public List<Uuid> topicsThatUsed(StoredPartition stored) throws IOException {
+        return PartitionMetadataFile.readBackups(disk, stored.dir());
+    }
+
     /// Opens and recovers the log of a partition on a file thread, or creates it. The result is passed to
     /// `whenDone` on the log's loop, to which the log belongs from then on. While an earlier topic of the same
     /// name still uses the partition directory, this waits.

@@ -68,7 +68,9 @@ final class StrayPartitions {
                 var strays = findStrays(findStrays(valid, oldImage, nodeId), newImage, nodeId);
                 var kept = new ArrayList<StoredPartition>();
                 for (var stray : strays) {
-                    if (newImage.wasDeleted(stray.topicId())) delete(logDirectory, stray);
+                    if (mayBeOfAnotherTopic(logDirectory, stray, newImage))
+                        LOG.warn("{} is kept: its files name two topics, and the cluster has one of them", stray.dir());
+                    else if (newImage.wasDeleted(stray.topicId())) delete(logDirectory, stray);
                     else if (exists(stray, newImage)) onAssignedElsewhere.accept(stray);
                     else kept.add(stray);
                 }
@@ -97,6 +99,13 @@ final class StrayPartitions {
             found.add(new StoredPartition(topic.name(), id.index(), id.topicId(), dir));
         }
         return found;
+    }
+
+    /// Whether `partition.metadata` may be back from an earlier topic. Opening the log sorts that out.
+    private static boolean mayBeOfAnotherTopic(LogDirectory logDirectory, StoredPartition stray, ClusterImage image)
+            throws IOException {
+        return logDirectory.topicsThatUsed(stray).stream()
+                .anyMatch(id -> !id.equals(stray.topicId()) && image.topic(id).isPresent());
     }
 
     private static void delete(LogDirectory logDirectory, StoredPartition stray) {

@@ -18,6 +18,7 @@ import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.directory.LogRequest;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.log.directory.StoredPartition;
+import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -103,6 +104,31 @@ class StrayPartitionsTest {
                     folder.storedPartitions().stream()
                             .map(StoredPartition::topicId)
                             .toList());
+        }
+    }
+
+    /// The topic was deleted and created again, and a restore has brought back one file of the earlier topic.
+    @Test
+    void anEarlierTopicIdDoesNotGetTheDirectoryOfALiveTopicDeleted(@TempDir Path dir) throws Exception {
+        var earlier = new Uuid(6, 6);
+        try (var folder = folder(dir)) {
+            make(folder, "orders", ORDERS);
+        }
+        PartitionMetadataFile.write(new LocalDisk(), dir.resolve("orders-0"), earlier);
+        // it is passed on last, and so shows the end of the search
+        Files.createFile(dir.resolve("postponed-replay." + ORDERS + "-1"));
+        var image = IMAGE.after(List.of(new TopicCreated(earlier, "earlier"), new TopicDeleted(earlier)), 2);
+        try (var folder = folder(dir)) {
+            var moved = new LinkedBlockingQueue<StoredPartition>();
+            StrayPartitions.cleanUp(LogDirectories.of(folder), () -> image, NODE, moved::add, _ -> {});
+            assertNotNull(moved.poll(30, TimeUnit.SECONDS));
+            make(folder, "orders", ORDERS);
+        }
+        try (var files = Files.list(dir)) {
+            var names = files.map(file -> file.getFileName().toString());
+            assertEquals(
+                    List.of("orders-0"),
+                    names.filter(name -> name.startsWith("orders")).toList());
         }
     }
 
