@@ -2,6 +2,7 @@ package io.millrace.sim.workload;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Checks reads of a value that clients write and read concurrently, when writes take time and some are never
 /// answered.
@@ -48,11 +49,19 @@ public final class Register<V> {
 
     /// Whether `value` is a valid result of a read that was sent at `requestNs` and answered at `responseNs`.
     public boolean isValidRead(V value, long requestNs, long responseNs) {
-        long lastStartNs = Long.MIN_VALUE;
-        for (var write : writes) if (write.endNs < requestNs) lastStartNs = Math.max(lastStartNs, write.startNs);
-        for (var write : writes)
-            if (write.value.equals(value) && write.startNs <= responseNs && write.endNs >= lastStartNs) return true;
-        return false;
+        return validReads(requestNs, responseNs).anyMatch(value::equals);
+    }
+
+    /// All valid results of such a read.
+    public Stream<Object> validReads(long requestNs, long responseNs) {
+        long lastStartNs = writes.stream()
+                .filter(write -> write.endNs < requestNs)
+                .mapToLong(write -> write.startNs)
+                .max()
+                .orElse(Long.MIN_VALUE);
+        return writes.stream()
+                .filter(write -> write.startNs <= responseNs && write.endNs >= lastStartNs)
+                .map(write -> write.value);
     }
 
     @Override

@@ -78,6 +78,14 @@ public final class RetentionModel {
         return recordId == null ? 0 : sentNs.getOrDefault(recordId, 0L);
     }
 
+    /// Whether a record that was acknowledged or read has an offset from `first` to before `end`.
+    public boolean hasRecordIn(int partition, long first, long end) {
+        return !recordIds
+                .getOrDefault(partition, new TreeMap<>())
+                .subMap(first, end)
+                .isEmpty();
+    }
+
     /// A DeleteRecords request for everything before an offset was sent. Compacted topics refuse it.
     void onDeleteRequested(int partition, long before) {
         if (!isCompacted) deletedBefore.merge(partition, before, Math::max);
@@ -90,7 +98,7 @@ public final class RetentionModel {
     }
 
     /// Whether a consumer at `offset` may get OFFSET_OUT_OF_RANGE because the log starts later.
-    boolean mayStartAfter(int partition, long offset, long nowNs) {
+    public boolean mayStartAfter(int partition, long offset, long nowNs) {
         if (allowsAnyStart || offset < deletedBefore.getOrDefault(partition, 0L)) return true;
         var recordId = recordIds.getOrDefault(partition, new TreeMap<>()).get(offset);
         return retentionNs < Long.MAX_VALUE && (recordId == null || isExpired(recordId, nowNs));

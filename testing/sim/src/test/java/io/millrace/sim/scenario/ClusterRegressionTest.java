@@ -89,4 +89,9 @@ class ClusterRegressionTest {
     void aTopicThatIsCreatedAgainOnAFullDiskHasNoOldDurableOffset() {
         assertDoesNotThrow(() -> Scenario.DISKS.run(10_002_232, null));
     }
+
+    @Test
+    void aGroupResumesAfterADeletedMarker() {
+        assertDoesNotThrow(() -> Scenario.DELAYS.run(74, null));
+    }
 }

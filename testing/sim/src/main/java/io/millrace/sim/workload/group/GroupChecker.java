@@ -198,13 +198,29 @@ public final class GroupChecker {
     /// An OffsetFetch response contained this offset.
     void onOffsetFetched(int partition, long offset, long requestNs, long nowNs) {
         var register = commitRegister(partition);
-        if (!register.isValidRead(offset, requestNs, nowNs))
-            throw new InvariantViolation(
-                    "G3",
-                    "%s returned a wrong committed offset for partition %d: %d; %s"
-                            .formatted(name, partition, offset, register));
+        if (!register.isValidRead(offset, requestNs, nowNs)) checkResumeOffset(partition, offset, requestNs, nowNs);
         // the commit may have had no response
         committedOffsets.merge(partition, Math.max(offset, 0), Math::max);
+    }
+
+    /// A group resumes at the start of the log instead of its committed offset if no record is between the two.
+    private void checkResumeOffset(int partition, long offset, long requestNs, long nowNs) {
+        var register = commitRegister(partition);
+        var retention = history.retentionModel();
+        var violation = new InvariantViolation(
+                "G3",
+                "%s returned a wrong committed offset for partition %d: %d; %s"
+                        .formatted(name, partition, offset, register));
+        long committed = register.validReads(requestNs, nowNs)
+                .mapToLong(Long.class::cast)
+                .filter(value -> value >= 0 && value < offset)
+                .max()
+                .orElseThrow(() -> violation);
+        if (!retention.mayStartAfter(partition, offset - 1, nowNs)) throw violation;
+        // the acknowledgement of a record may still be on its way
+        history.addFinalCheck(() -> {
+            if (retention.hasRecordIn(partition, committed, offset)) throw violation;
+        });
     }
 
     /// Whether offsets after the first one are known to be committed. They are deleted with the topic.
