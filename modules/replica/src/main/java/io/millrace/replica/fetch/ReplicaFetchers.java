@@ -205,7 +205,7 @@ public final class ReplicaFetchers {
                 onFetched(follower, action);
             } else if (!hasMore) {
                 onCaughtUp(follower);
-                // while it stays here, the next partition that wakes has to wait for the end of a fetch
+                // until it is subscribed, the next partition that wakes waits for the pending fetch
                 if (follower.isInSyncOrEligible()) pushed.subscribeSoon();
             } else if (!follower.isInSyncOrEligible()) {
                 long delayNs = throttleDelayNs(follower, bytes);
