@@ -35,6 +35,11 @@ public class ManualFileIoExecutor implements FileIoExecutor {
         delayed.add(task);
     }
 
+    /// The number of tasks that wait for [#runDelayed].
+    public int delayedCount() {
+        return delayed.size();
+    }
+
     /// The delay of the last call of [#runOnSyncThreadLater].
     public long lastSyncDelayMs() {
         return lastSyncDelayMs;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +70,8 @@ public final class OffsetCheckpoints {
     private final List<Runnable> writeCallbacks = new ArrayList<>();
 
     private final Object writeLock = new Object();
-    private boolean isWriteScheduled;
+    private final WriteTimer afterChange = new WriteTimer();
+    private final WriteTimer afterFailure = new WriteTimer();
 
     public OffsetCheckpoints(Disk disk, Path dir, FileIoExecutor fileIoExecutor, DiskSpace diskSpace, DiskPace pace)
             throws IOException {
@@ -240,13 +242,21 @@ public final class OffsetCheckpoints {
 
     private void writeSoon() {
         long delayMs = recoveryPoints.lineCount() * WRITE_DELAY_MS_PER_LINE;
-        writeAfter(Math.clamp(delayMs, MIN_WRITE_DELAY_MS, MAX_WRITE_DELAY_MS));
+        afterChange.start(Math.clamp(delayMs, MIN_WRITE_DELAY_MS, MAX_WRITE_DELAY_MS));
     }
 
-    private void writeAfter(long delayMs) {
-        if (isWriteScheduled) return;
-        isWriteScheduled = true;
-        fileIoExecutor.runOnSyncThreadLater(delayMs, this::runScheduledWrite);
+    /// Has at most one write pending, whatever is written meanwhile.
+    private final class WriteTimer {
+
+        private final AtomicBoolean isPending = new AtomicBoolean();
+
+        void start(long delayMs) {
+            if (isPending.getAndSet(true)) return;
+            fileIoExecutor.runOnSyncThreadLater(delayMs, () -> {
+                isPending.set(false);
+                runScheduledWrite();
+            });
+        }
     }
 
     /// Writes the changes as soon as the sync thread is free, and then runs `callback` on that thread.
@@ -278,9 +288,7 @@ public final class OffsetCheckpoints {
             synchronized (writeCallbacks) {
                 writeCallbacks.addAll(callbacks);
             }
-            synchronized (this) {
-                writeAfter(MIN_WRITE_DELAY_MS);
-            }
+            afterFailure.start(MIN_WRITE_DELAY_MS);
         } catch (IOException e) {
             LOG.error(
                     "the checkpoints in {} could not be written; recovery at the next start will take longer", dir, e);
@@ -322,7 +330,6 @@ public final class OffsetCheckpoints {
     /// An offset leaves its own file only when it is on the disk in the [DormantCheckpoint].
     private void writeDormant() throws IOException {
         synchronized (this) {
-            isWriteScheduled = false;
             if (!dormant.takeChanges()) return;
         }
         try {

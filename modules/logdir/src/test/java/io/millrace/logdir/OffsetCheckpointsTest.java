@@ -58,9 +58,22 @@ class OffsetCheckpointsTest {
     void largeFilesAreWrittenLessOften(int partitions, long delayMs) throws IOException {
         for (int index = 0; index < partitions; index++)
             checkpoints.setRecoveryPoint(new PartitionName("orders", index), 1);
-        checkpoints.write();
+        fileIo.runDelayed();
         checkpoints.setRecoveryPoint(ORDERS, 2);
         assertEquals(delayMs, fileIo.lastSyncDelayMs());
+    }
+
+    @Test
+    void writesInBetweenStartNoFurtherTimers() throws IOException {
+        for (int offset = 1; offset <= 10; offset++) {
+            checkpoints.setRecoveryPoint(ORDERS, offset);
+            checkpoints.write();
+        }
+        checkpoints.setRecoveryPoint(ORDERS, 11);
+        assertEquals(1, fileIo.delayedCount());
+
+        fileIo.runDelayed();
+        assertEquals(11, open(disk).recoveryPoint(ORDERS));
     }
 
     @Test
