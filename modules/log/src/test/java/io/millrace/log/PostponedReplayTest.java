@@ -10,10 +10,12 @@ import io.millrace.disk.TransientDiskException;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.directory.StoredPartition;
 import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionMetadataFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +102,18 @@ class PostponedReplayTest {
         rig.disk.delete(partitionDir);
         rig.openLogDirectory();
         rig.close();
+
+        assertEquals(5, rig.open().endOffset());
+        assertArrayEquals(records, all());
+    }
+
+    /// A copy of an earlier topic of the same name was restored over the directory.
+    @Test
+    void theRecordsOfADirectoryOfTwoTopicsAreRestored() throws IOException {
+        var records = appendAndLosePower();
+        var earlier = new Uuid(3, 3);
+        PartitionMetadataFile.write(rig.disk, partitionDir, earlier);
+        PartitionMetadataFile.backUp(rig.disk, partitionDir, earlier);
 
         assertEquals(5, rig.open().endOffset());
         assertArrayEquals(records, all());

@@ -19,6 +19,7 @@ record SegmentEnd(long offset, int epoch, boolean mayBeFlipped) {
     /// No checksum covers the base offset of a batch. So a last batch that follows a gap may be corrupt, and
     /// counts only if `isExpected` accepts its end. If one bit explains it, the time index has to agree too,
     /// unless that index is of an earlier version of the segment: its last timestamp is not that of any batch.
+    /// If all timestamps are equal, the batch counts as corrupt, which keeps all files.
     static SegmentEnd read(Disk disk, Segment segment, long nextBase, LongPredicate isExpected) throws IOException {
         var certain = new SegmentEnd(segment.baseOffset(), -1, false);
         var last = certain;

@@ -145,7 +145,8 @@ public final class WalReplay {
     }
 
     /// Whether the entries of a partition are needed: not if its directory belongs to a later topic of the same
-    /// name. If the directory is missing or unreadable, they are kept until the partition is opened or deleted.
+    /// name. If the directory is missing, unreadable or of both topics, they are kept until the partition is opened
+    /// or deleted.
     private boolean isNeeded(WalPartition partition) {
         var dir = partitionDir(partition);
         try {
@@ -153,6 +154,8 @@ public final class WalReplay {
             var topicId = PartitionMetadataFile.read(logDir.disk(), dir);
             if (topicId.isEmpty()) throw new NoSuchFileException(dir + " or its partition.metadata is missing");
             if (topicId.get().equals(partition.topicId())) return true;
+            if (PartitionMetadataFile.readBackups(logDir.disk(), dir).contains(partition.topicId()))
+                throw new IOException(dir + " has files of two topics");
             LOG.debug("{} belongs to another topic than {}, whose entries are ignored", dir, partition.topicId());
             return false;
         } catch (IOException e) {

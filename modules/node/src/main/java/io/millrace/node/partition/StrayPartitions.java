@@ -60,7 +60,9 @@ final class StrayPartitions {
                 var valid = new ArrayList<StoredPartition>();
                 var old = new ArrayList<StoredPartition>();
                 for (var partition : stored) {
-                    if (logDirectories.copies().isValid(partition)
+                    if (mayBeOfAnotherTopic(logDirectory, partition, newImage))
+                        LOG.warn("{} is kept: it may have files of another topic of the same name", partition.dir());
+                    else if (logDirectories.copies().isValid(partition)
                             || logDirectories.copies().isMoving(partition)) valid.add(partition);
                     else old.add(partition);
                 }
@@ -68,9 +70,7 @@ final class StrayPartitions {
                 var strays = findStrays(findStrays(valid, oldImage, nodeId), newImage, nodeId);
                 var kept = new ArrayList<StoredPartition>();
                 for (var stray : strays) {
-                    if (mayBeOfAnotherTopic(logDirectory, stray, newImage))
-                        LOG.warn("{} is kept: its files name two topics, and the cluster has one of them", stray.dir());
-                    else if (newImage.wasDeleted(stray.topicId())) delete(logDirectory, stray);
+                    if (newImage.wasDeleted(stray.topicId())) delete(logDirectory, stray);
                     else if (exists(stray, newImage)) onAssignedElsewhere.accept(stray);
                     else kept.add(stray);
                 }
@@ -101,11 +101,18 @@ final class StrayPartitions {
         return found;
     }
 
-    /// Whether `partition.metadata` may be back from an earlier topic. Opening the log sorts that out.
-    private static boolean mayBeOfAnotherTopic(LogDirectory logDirectory, StoredPartition stray, ClusterImage image)
-            throws IOException {
-        return logDirectory.topicsThatUsed(stray).stream()
-                .anyMatch(id -> !id.equals(stray.topicId()) && image.topic(id).isPresent());
+    /// Whether `partition.metadata` may be back from an earlier topic. Opening the log then repairs the file, or sets
+    /// the directory aside.
+    private static boolean mayBeOfAnotherTopic(LogDirectory logDirectory, StoredPartition stored, ClusterImage image) {
+        if (exists(stored, image)) return false;
+        try {
+            return logDirectory.topicsThatUsed(stored).stream()
+                    .anyMatch(id ->
+                            !id.equals(stored.topicId()) && image.topic(id).isPresent());
+        } catch (IOException e) {
+            LOG.warn("{} cannot be listed", stored.dir(), e);
+            return true;
+        }
     }
 
     private static void delete(LogDirectory logDirectory, StoredPartition stray) {

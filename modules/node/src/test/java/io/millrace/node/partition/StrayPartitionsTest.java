@@ -43,6 +43,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Partition directories that the cluster does not assign to this node.
 class StrayPartitionsTest {
@@ -108,21 +110,30 @@ class StrayPartitionsTest {
     }
 
     /// The topic was deleted and created again, and a restore has brought back one file of the earlier topic.
-    @Test
-    void anEarlierTopicIdDoesNotGetTheDirectoryOfALiveTopicDeleted(@TempDir Path dir) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"main", "second"})
+    void anEarlierTopicIdDoesNotGetTheDirectoryOfALiveTopicDeleted(String disk, @TempDir Path parent) throws Exception {
         var earlier = new Uuid(6, 6);
-        try (var folder = folder(dir)) {
-            make(folder, "orders", ORDERS);
+        var main = parent.resolve("main");
+        var second = parent.resolve("second");
+        var dir = parent.resolve(disk);
+        try (var directories = open(main, second)) {
+            make(directories);
+        }
+        for (var other : List.of(main, second))
+            if (Files.exists(other.resolve("orders-0"))) Files.move(other.resolve("orders-0"), dir.resolve("orders-0"));
+        try (var directories = open(main, second)) {
+            make(directories);
         }
         PartitionMetadataFile.write(new LocalDisk(), dir.resolve("orders-0"), earlier);
         // it is passed on last, and so shows the end of the search
         Files.createFile(dir.resolve("postponed-replay." + ORDERS + "-1"));
         var image = IMAGE.after(List.of(new TopicCreated(earlier, "earlier"), new TopicDeleted(earlier)), 2);
-        try (var folder = folder(dir)) {
+        try (var directories = open(main, second)) {
             var moved = new LinkedBlockingQueue<StoredPartition>();
-            StrayPartitions.cleanUp(LogDirectories.of(folder), () -> image, NODE, moved::add, _ -> {});
+            StrayPartitions.cleanUp(directories, () -> image, NODE, moved::add, _ -> {});
             assertNotNull(moved.poll(30, TimeUnit.SECONDS));
-            make(folder, "orders", ORDERS);
+            make(directories);
         }
         try (var files = Files.list(dir)) {
             var names = files.map(file -> file.getFileName().toString());
