@@ -31,6 +31,7 @@ public final class TopicHistory {
     private final Checker checker;
     private final Map<Integer, Deletion> deletions = new HashMap<>();
     private final Map<Integer, Long> endOffsets = new HashMap<>();
+    private final Map<Integer, Long> finalEnds = new HashMap<>();
     private final RetentionModel retentionModel;
     private final TopicConfigModel configModel;
     private final SimulationContext simulation;
@@ -149,6 +150,8 @@ public final class TopicHistory {
             retainedIds.add(recordId);
             positions.add(new RecordPosition(partition, offset));
         }
+        if (event instanceof Event.EndReached(var _, int partition, long end))
+            finalEnds.merge(partition, end, Math::max);
         retentionModel.onEvent(event);
         checker.onEvent(client, event);
         check();
@@ -190,6 +193,11 @@ public final class TopicHistory {
     /// Whether the topic has the record at the end of the run.
     public boolean hasRecord(long recordId) {
         return retainedIds.contains(recordId);
+    }
+
+    /// Whether a partition is known to end before `offset` at the end of the run.
+    public boolean endsBefore(int partition, long offset) {
+        return finalEnds.getOrDefault(partition, Long.MAX_VALUE) < offset;
     }
 
     /// The positions of all records at the end of the run.

@@ -203,7 +203,7 @@ public final class GroupChecker {
         committedOffsets.merge(partition, Math.max(offset, 0), Math::max);
     }
 
-    /// A group resumes at the start of the log instead of its committed offset if no record is between the two.
+    /// A group whose committed offset is deleted resumes at a later offset, if no record is between the two.
     private void checkResumeOffset(int partition, long offset, long requestNs, long nowNs) {
         var register = commitRegister(partition);
         var retention = history.retentionModel();
@@ -216,10 +216,11 @@ public final class GroupChecker {
                 .filter(value -> value >= 0 && value < offset)
                 .max()
                 .orElseThrow(() -> violation);
-        if (!retention.mayStartAfter(partition, offset - 1, nowNs)) throw violation;
+        if (!retention.mayStartAfter(partition, committed, nowNs)) throw violation;
         // the acknowledgement of a record may still be on its way
         history.addFinalCheck(() -> {
-            if (retention.hasRecordIn(partition, committed, offset)) throw violation;
+            if (retention.hasRecordIn(partition, committed, offset) || history.endsBefore(partition, offset))
+                throw violation;
         });
     }
 
