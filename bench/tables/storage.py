@@ -14,9 +14,9 @@ from .startup import FIRST_RECORD, start_and_restart
 
 NO_STORE, MINIO = Target("No store", "target"), Target("MinIO", "target")
 SEGMENT_BYTES = 128 << 20
-UPLOADED_GB, BACKGROUND_GB, MOVED_GB = 2, 2, 10  # each is several times the node's cache
+UPLOADED_GB, BACKGROUND_GB, MOVED_GB = 2, 12, 10  # each is several times the node's cache
 DELAY_S = 0.05
-READ_S, PACED_S, RATE = 8, 12, 2000
+READ_S, WARM_UP_S, RATE = 8, 12, 2000
 UPLOAD_LIMIT_S = 900
 FEW_OBJECTS, MANY_OBJECTS, FOLDER = 1000, 1_000_000, tools.SCRATCH / "many-objects"
 UPLOADED = "millrace_object_store_uploaded_bytes_total"
@@ -64,17 +64,17 @@ def transfers(cluster, minio):
 def latencies(cluster, tiered):
     tail = cluster.create_topic(12, {"remote.storage.enable": "false"})
 
-    def produce():
-        figures = load.paced(cluster, tail, conns=2, rate=RATE, seconds=PACED_S)
+    def produce(seconds=load.LATENCY_SECONDS):
+        figures = load.paced(cluster, tail, conns=2, rate=RATE, seconds=seconds)
         del figures["other_cores"]  # would count MinIO and the reader
         return figures
 
-    produce()  # a warm-up
+    produce(WARM_UP_S)
     system.wait_for_page_reporting()
     load.wait_until_quiet(cluster)
     yield "alone", produce()
     with ThreadPoolExecutor() as threads:
-        reader = threads.submit(load.fetch, cluster, tiered.name, conns=1, seconds=PACED_S + 2)
+        reader = threads.submit(load.fetch, cluster, tiered.name, conns=1, seconds=load.LATENCY_SECONDS + 2)
         yield "reading", produce() | {"background_MB_per_s": reader.result()["MB_per_s"]}
     backlog = Backlog(cluster, BACKGROUND_GB)
     backlog.start_upload()
@@ -86,7 +86,7 @@ def latencies(cluster, tiered):
 
 
 def distant_reads(cluster, minio):
-    topic = Backlog(cluster, BACKGROUND_GB)
+    topic = Backlog(cluster, UPLOADED_GB)
     topic.start_upload()
     topic.await_upload()
     topic.drop_local_segments()
