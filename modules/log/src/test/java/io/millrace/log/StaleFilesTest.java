@@ -118,6 +118,36 @@ class StaleFilesTest {
         assertEquals(records, table.records());
     }
 
+    /// Retention has deleted the first segment, so nothing overwrites that of the earlier topic, which is longer.
+    @Test
+    void withoutACheckpointTheLogBeginsWithTheSegmentAtItsStartOffset() throws IOException {
+        var table = new CompactionFixture();
+        var rig = table.rig;
+        for (int i = 0; i < 6; i++) table.put("old=" + i);
+        var segment = rig.file(0, LogFileNames.LOG_SUFFIX);
+        var topicId = table.dir().resolve(LogFileNames.TOPIC_ID_PREFIX + rig.topicId);
+        var earlier = Map.of(segment, rig.disk.bytes(segment), topicId, new byte[0]);
+        rig.logDirectory().delete(rig.topicId, LogFixture.TOPIC, 0);
+        rig.topicId = new Uuid(3, 3);
+        rig.openLog();
+        table.put("a=1");
+        table.roll();
+        table.put("b=1");
+        rig.log().advanceStartOffset(1);
+        rig.log().applyRetention();
+        rig.work.runEverything();
+        var records = table.records();
+        rig.close();
+        rig.disk.delete(table.dir().resolve(LogFileNames.SEGMENT_CHECKPOINT));
+        rig.disk.replaceContent(table.dir().resolve(LogFileNames.TOPIC_ID_PREFIX + rig.topicId), new byte[0]);
+        earlier.forEach(rig.disk::replaceContent);
+
+        rig.open();
+
+        assertEquals(records, table.records());
+        assertTrue(rig.disk.exists(rig.file(0, LogFileNames.TRUNCATED_SUFFIX)));
+    }
+
     /// A power failure has undone the last rename of a compaction, so nothing overwrites the earlier segment.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -76,8 +76,14 @@ final class StaleSegments {
             delete(segments.headMap(base, true), "the log starts at offset " + startOffset);
             return;
         }
+        // without a checkpoint, either of two segments that overlap may be the earlier topic's
+        boolean isOwnerUnknown = hasEarlierTopic && listed.isEmpty();
+        if (isOwnerUnknown && base < startOffset && segments.containsKey(startOffset)) {
+            setAside(segments.headMap(base, true));
+            return;
+        }
         var overlapped = segments.subMap(base, false, end.offset(), false);
-        if (end.mayBeFlipped()) setAside(overlapped);
+        if (end.mayBeFlipped() || isOwnerUnknown) setAside(overlapped);
         else delete(overlapped, "its offsets belong to the segment at offset " + base);
         var next = segments.higherEntry(base);
         if (next == null || end.offset() < durablePoint) return;
