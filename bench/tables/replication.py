@@ -11,7 +11,7 @@ from .produce import receive_and_write
 NODES, PARTITIONS = 3, 12
 REPLICATED = {"conns": 4, "window": 2, "parts_per_req": 4, "acks": ALL}
 CATCH_UP_LIMIT_S = 600
-RATES_MB = 2, 4, 8, 16, 32, 64
+RATES_MB = 2, 8, 32
 GOOD_P99_MS, OVERLOADED_P50_MS = 10, 50
 
 
