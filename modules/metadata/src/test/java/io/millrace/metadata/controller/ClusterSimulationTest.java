@@ -1,7 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.model.Seeds;
-import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,18 +16,27 @@ class ClusterSimulationTest {
     @Test
     void everyEligibleLeaderHasAllCommittedRecords() {
         var givenSeed = Long.getLong("metadata.seed");
-        int runs = givenSeed != null ? 1 : Integer.getInteger("metadata.lives", Seeds.count(200));
-        var seeds = new Random();
-        for (int i = 0; i < runs; i++) {
-            long seed = givenSeed != null ? givenSeed : seeds.nextLong();
-            var cluster = new SimulatedCluster(seed);
-            try {
-                for (int step = 0; step < STEPS; step++) cluster.step();
-                cluster.replay();
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError(
-                        "seed %d: %s; the last steps were%n%s".formatted(seed, e, cluster.recentSteps()), e);
-            }
+        if (givenSeed != null) simulate(givenSeed);
+        else
+            new SplittableRandom(1)
+                    .longs(Integer.getInteger("metadata.lives", Seeds.count(200)))
+                    .forEach(ClusterSimulationTest::simulate);
+    }
+
+    /// The leader of four voters is to give up its vote, while the three others are stopping.
+    @Test
+    void aHandoverWaitsForAVoterThatCanLead() {
+        simulate(6616444933821787099L);
+    }
+
+    private static void simulate(long seed) {
+        var cluster = new SimulatedCluster(seed);
+        try {
+            for (int step = 0; step < STEPS; step++) cluster.step();
+            cluster.replay();
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(
+                    "seed %d: %s; the last steps were%n%s".formatted(seed, e, cluster.recentSteps()), e);
         }
     }
 }

@@ -44,6 +44,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
+import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
@@ -338,9 +339,21 @@ final class SimulatedCluster {
         var current = new TreeSet<>(image().properties().voters());
         current.add(leader.id());
         var voters = VoterSteps.from(image(), List.copyOf(current), leader.id()).getLast();
+        if (voters.size() % 2 == 0) {
+            // as in VoterReconfiguration, a handover is not recorded; it may only wait for a voter that can lead
+            assertEquals(List.of(), successorsOf(leader, voters), () -> "the handover does not end: " + voters);
+            return;
+        }
         assertEquals(new Done(), execute(new SetVoters(voters)));
         assertTrue(voters.size() <= nodes.size(), voters::toString);
         assertTrue(List.of(1, 3, 5).contains(voters.size()), voters::toString);
+    }
+
+    private List<Integer> successorsOf(SimulatedNode leader, List<Integer> voters) {
+        return voters.stream()
+                .filter(id -> id != leader.id() && VoterSelection.isCandidate(image(), id))
+                .filter(id -> image().node(id).filter(Node::isActive).isPresent())
+                .toList();
     }
 
     private void updateImage(SimulatedNode node) {
