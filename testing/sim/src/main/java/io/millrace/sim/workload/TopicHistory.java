@@ -211,7 +211,7 @@ public final class TopicHistory {
     }
 
     /// Makes the final checks. Called after the last event.
-    void finish() {
+    public void finish() {
         for (var gone : retentionModel.possibleDeletions(simulation.eventQueue().nowNs())) checker.onEvent(0, gone);
         checker.finish();
         check();
