@@ -310,7 +310,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /// The ids of the topics whose logs have used the directory of a partition. Blocks.
-    public List<Uuid> topicsThatUsed(StoredPartition stored) throws IOException {
+    public List<Uuid> topicIdsIn(StoredPartition stored) throws IOException {
         return PartitionMetadataFile.readBackups(disk, stored.dir());
     }
 

@@ -106,7 +106,7 @@ final class StrayPartitions {
     private static boolean mayBeOfAnotherTopic(LogDirectory logDirectory, StoredPartition stored, ClusterImage image) {
         if (exists(stored, image)) return false;
         try {
-            return logDirectory.topicsThatUsed(stored).stream()
+            return logDirectory.topicIdsIn(stored).stream()
                     .anyMatch(id ->
                             !id.equals(stored.topicId()) && image.topic(id).isPresent());
         } catch (IOException e) {
