@@ -212,6 +212,7 @@ final class ModuleRules {
                             "cli",
                             "dist",
                             "certificate",
+                            "model/system",
                             "wire/library",
                             "client/provider",
                             "link/connection/kerberos")),

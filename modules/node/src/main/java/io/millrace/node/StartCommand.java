@@ -2,6 +2,7 @@ package io.millrace.node;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.model.system.LinuxFeature;
+import io.millrace.model.system.StandardStream;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.cluster.PeerSetup;
 import io.millrace.node.container.Container;
@@ -48,6 +49,7 @@ final class StartCommand {
             return;
         }
         var setup = PeerSetup.of(settings.texts(), options.joinOptions(System.getenv()));
+        if (!options.isVerbose() && StandardStream.ERROR.isTerminal()) StderrLogProvider.holdBackUntilReady();
         serve(setup.texts(), setup.options(), options.restoreOptions(), node -> bannerText(node, startNs));
     }
 
@@ -80,17 +82,21 @@ final class StartCommand {
         for (var feature : LinuxFeature.values()) if (!feature.isEnabled()) feature.reportMissing(LOG::info);
         for (boolean isFirst = true; ; isFirst = false) {
             try (var node = NodeServer.open(texts, joinOptions, restoreOptions, new SystemClock())) {
-                if (isFirst) System.out.println(banner.apply(node));
-                System.out.flush();
-                if (isFirst)
-                    Thread.ofPlatform()
-                            .name("checklist")
-                            .daemon()
-                            .start(() -> ProductionChecklist.log(
-                                    node.config(), Runtime.getRuntime().maxMemory()));
+                if (isFirst) announce(node, banner.apply(node));
                 if (!awaitRecovery(node)) return;
             }
         }
+    }
+
+    private static void announce(NodeServer node, String banner) {
+        StderrLogProvider.onReady(node.config().listeners().isLoopbackOnly());
+        System.out.println(banner);
+        System.out.flush();
+        Thread.ofPlatform()
+                .name("checklist")
+                .daemon()
+                .start(() -> ProductionChecklist.log(
+                        node.config(), Runtime.getRuntime().maxMemory()));
     }
 
     private static void startPreloading() {

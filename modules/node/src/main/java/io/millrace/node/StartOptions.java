@@ -55,8 +55,9 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     private static final String AT = "--at";
     private static final String DRY_RUN = "--dry-run";
     private static final String JSON = "--json";
+    private static final String VERBOSE = "--verbose";
     private static final List<String> WITHOUT_SETTING =
-            List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER, AT, DRY_RUN, JSON);
+            List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER, AT, DRY_RUN, JSON, VERBOSE);
     static final String CONTAINER = "--container";
     static final String OBJECT_STORE = "--object-store";
 
@@ -101,7 +102,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
                                   [--advertise HOST:PORT] [--cluster HOST:PORT] [--http HOST:PORT] [--rack RACK]
                                   [--config FILE]... [--set KEY=VALUE]... [--insecure] [--new-cluster]
                                   [--object-store URL | --restore-from URL [--read-only | --take-over ID]]
-                                  [--at TIME] [--dry-run [--json]]
+                                  [--at TIME] [--dry-run [--json]] [--verbose]
             Start a node: broker and metadata quorum in one process. The first node starts a new cluster; `millrace
             cluster invite` prints the command that adds another.
 
@@ -129,6 +130,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
               --config FILE          A settings file, like Kafka's server.properties. May be repeated; the last wins.
               --set KEY=VALUE        One setting. May be repeated.
               --insecure             No TLS and no logins: everybody who can connect may do everything.
+              --verbose              Show the whole log on a terminal, and not only warnings.
               --container            The default command of the image: read KAFKA_* variables instead of
                                      options; see docs/start/containers.md.
               --help                 Show this.
@@ -158,8 +160,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             var option = equals < 0 ? argument : argument.substring(0, equals);
             if (!isKnown(option)) throw unknownOption(ConfigKey.withoutCredentials(argument), option);
             var value = equals < 0 ? null : argument.substring(equals + 1);
-            if (List.of(INSECURE, NEW_CLUSTER, READ_ONLY, DRY_RUN, JSON).contains(option))
-                options.addSwitch(option, value);
+            if (List.of(INSECURE, NEW_CLUSTER, READ_ONLY, DRY_RUN, JSON, VERBOSE)
+                    .contains(option)) options.addSwitch(option, value);
             else options.add(option, value == null ? requiredValue(option, remaining) : value);
         }
         if (options.otherOptions.containsKey(DATA) && options.hasSeveralLogDirs())
@@ -198,6 +200,10 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
 
     boolean isDryRun() {
         return otherOptions.containsKey(DRY_RUN);
+    }
+
+    boolean isVerbose() {
+        return otherOptions.containsKey(VERBOSE);
     }
 
     boolean isJson() {

@@ -13,6 +13,7 @@ import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ObjectStoreUrl;
 import io.millrace.json.Json;
 import io.millrace.model.VoterCount;
+import io.millrace.model.system.StandardStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +86,9 @@ public final class DevCluster extends CliCommand {
     @Option(names = "--json", description = "Print the addresses as one line of JSON when the cluster is ready.")
     private boolean json;
 
+    @Option(names = "--verbose", description = "Show the nodes' whole log on a terminal, and not only warnings.")
+    private boolean isVerbose;
+
     private @Nullable TemporaryCluster temporary;
     private volatile boolean isStopping;
 
@@ -99,6 +103,7 @@ public final class DevCluster extends CliCommand {
         var nodes = nodes();
         var token = NodeDataDir.readToken(nodes.getFirst().dataDir()).orElseGet(JoinToken::random);
         try (var _ = new InterruptHandler(() -> stop(nodes), Duration.ZERO)) {
+            if (isQuiet()) note("starting " + CountFormat.format(nodes.size(), "node") + " ...");
             var exits = start(nodes, launcher, token);
             awaitReady(nodes, exits);
             if (VoterCount.forNodes(nodes.size()) > 1) awaitVoters(nodes);
@@ -109,6 +114,10 @@ public final class DevCluster extends CliCommand {
             stop(nodes);
         }
         return ExitCode.FAILED;
+    }
+
+    private boolean isQuiet() {
+        return !isVerbose && StandardStream.ERROR.isTerminal();
     }
 
     /// The launcher script, which starts nodes with the right JVM options.
@@ -152,6 +161,7 @@ public final class DevCluster extends CliCommand {
         for (int i = 0; i < nodes.size(); i++) {
             var node = nodes.get(i);
             if (temporary != null) node.keepFilesIn(temporary.directory());
+            if (isQuiet()) node.showOnlyWarnings();
             var exit = node.start(launcher, i == 0 ? null : nodes.get(i - 1), token, line -> printLine(node, line));
             exits.add(exit);
             reportProcesses(nodes);

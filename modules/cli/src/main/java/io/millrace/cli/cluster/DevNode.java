@@ -30,6 +30,11 @@ final class DevNode {
     /// Part of the line that a node prints when it is ready. The indented lines after it are not forwarded.
     private static final String READY_MESSAGE = " is ready for Kafka clients ";
 
+    /// Part of the lines that a node logs at every level.
+    private static final String AUDIT_LINE = " INFO  AuditLog: ";
+
+    private static final String WARNINGS_ONLY = "-Dmillrace.log.level=warn";
+
     /// Makes nodes ignore Ctrl-C, which the terminal sends to all its processes. [DevCluster] stops them in order.
     private static final List<String> IGNORE_CTRL_C = List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$0\" \"$@\"");
 
@@ -40,6 +45,7 @@ final class DevNode {
     private final List<String> options;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private @Nullable Path temporaryFiles;
+    private boolean isQuiet;
     private volatile @Nullable Process process;
 
     /// @param number    starting at 1
@@ -77,6 +83,11 @@ final class DevNode {
     /// Chooses the directory for temporary files, which a killed node cannot delete.
     void keepFilesIn(Path directory) {
         temporaryFiles = directory;
+    }
+
+    /// Leaves out the banner, the audit lines, and the log below WARN unless the user has chosen a level.
+    void showOnlyWarnings() {
+        isQuiet = true;
     }
 
     private String peerAddress() {
@@ -130,13 +141,18 @@ final class DevNode {
             builder.directory(temporaryFiles.toFile()); // an option cannot have blanks
             builder.environment().merge("MILLRACE_JVM_OPTS", " -Djava.io.tmpdir=.", String::concat);
         }
+        // of two values, the JVM takes the last
+        if (isQuiet) builder.environment().merge("MILLRACE_JVM_OPTS", WARNINGS_ONLY, (own, ours) -> ours + " " + own);
         var started = builder.start();
         process = started;
         started.getOutputStream().close();
-        Thread.ofVirtual().start(() -> forwardLines(started.getErrorStream(), output));
+        Thread.ofVirtual()
+                .start(() -> forwardLines(started.getErrorStream(), line -> {
+                    if (!(isQuiet && line.contains(AUDIT_LINE))) output.accept(line);
+                }));
         Thread.ofVirtual()
                 .start(() -> forwardLines(started.getInputStream(), line -> {
-                    if (!line.startsWith(" ")) output.accept(line);
+                    if (!line.startsWith(" ") && !(isQuiet && line.contains(READY_MESSAGE))) output.accept(line);
                     if (line.contains(READY_MESSAGE)) ready.complete(null);
                 }));
         return started.onExit().thenApply(Process::exitValue);

@@ -1,18 +1,15 @@
 package io.millrace.cli.command;
 
-import java.io.Console;
+import io.millrace.model.system.StandardStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 
 /// The environment in which a command runs: standard streams, environment variables, and whether the streams are
@@ -44,9 +41,9 @@ public record CommandContext(
                 err,
                 System.getenv(),
                 System.getProperty("millrace.command", PROGRAM),
-                isTerminal(0),
-                isTerminal(1),
-                isTerminal(0) && JobControl.isTypedCommand(Path.of("/proc")));
+                StandardStream.INPUT.isTerminal(),
+                StandardStream.OUTPUT.isTerminal(),
+                StandardStream.INPUT.isTerminal() && JobControl.isTypedCommand(Path.of("/proc")));
     }
 
     /// Uses the given streams, none of them a terminal, as in a script.
@@ -93,18 +90,5 @@ public record CommandContext(
     /// `millrace topic list` becomes `bin/millrace topic list`.
     public String replaceProgramName(String text) {
         return text.replaceFirst("\\b" + PROGRAM + " ", Matcher.quoteReplacement(programName + " "));
-    }
-
-    private static boolean isTerminal(int descriptor) {
-        var link = Path.of("/proc/self/fd/" + descriptor);
-        try {
-            var target = Files.readSymbolicLink(link).toString();
-            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
-        } catch (IOException | UnsupportedOperationException _) {
-            // No /proc (macOS, Windows): the console is a terminal only if input and output are.
-            return Optional.ofNullable(System.console())
-                    .map(Console::isTerminal)
-                    .orElse(false);
-        }
     }
 }

@@ -49,7 +49,7 @@ final class StderrLogger extends LegacyAbstractLogger {
             Object @Nullable [] arguments,
             @Nullable Throwable thrown) {
         var text = MessageFormatter.basicArrayFormat(message, arguments);
-        StderrLogProvider.write(format(StderrLogProvider.linePrefix(), level, text, thrown), isKept(marker));
+        StderrLogProvider.write(format(StderrLogProvider.linePrefix(), level, text, thrown), level, isKept(marker));
     }
 
     /// Formats a log line, with the stack trace of `thrown` if there is one, and a newline at the end.
@@ -110,7 +110,7 @@ final class StderrLogger extends LegacyAbstractLogger {
     /// No level turns off lines that must not be lost, such as the one about the change of the level.
     @Override
     public boolean isInfoEnabled(@Nullable Marker marker) {
-        return isKept(marker) || isInfoEnabled();
+        return (isKept(marker) && StderrLogProvider.isAuditForced()) || isInfoEnabled();
     }
 
     private static boolean isKept(@Nullable Marker marker) {

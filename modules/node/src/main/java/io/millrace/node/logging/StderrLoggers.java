@@ -56,6 +56,12 @@ final class StderrLoggers implements ILoggerFactory, LoggerLevels {
         change(logger, startLevels.get(logger));
     }
 
+    /// Sets a level, to which [#reset] also returns.
+    synchronized void setStartLevel(String logger, Level level) {
+        startLevels.put(logger, level);
+        change(logger, level);
+    }
+
     private void change(String name, @Nullable Level level) {
         if (level == null) ownLevels.remove(name);
         else ownLevels.put(name, level);
