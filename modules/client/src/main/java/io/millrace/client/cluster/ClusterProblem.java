@@ -273,7 +273,7 @@ public record ClusterProblem(Kind kind, String summary, String detail, Remedy re
     }
 
     /// For example `node 3`, or `nodes 1, 2 and 3`.
-    private static String format(Set<Integer> nodes) {
+    public static String format(Set<Integer> nodes) {
         var ids = nodes.stream().map(String::valueOf).toList();
         if (ids.size() == 1) return "node " + ids.getFirst();
         return "nodes %s and %s".formatted(String.join(", ", ids.subList(0, ids.size() - 1)), ids.getLast());

@@ -72,6 +72,11 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
         return quorum.filter(known -> known.leader().isEmpty()).isPresent();
     }
 
+    /// The number of nodes that are known to run.
+    public long countRunningNodes() {
+        return nodes.stream().filter(node -> node.state().isRunning()).count();
+    }
+
     /// The number of partitions of these topics, including those that an overview leaves out.
     public static int countPartitions(List<MetadataResponseTopic> topics) {
         return topics.stream().mapToInt(TopicOverviewField::partitionCount).sum();

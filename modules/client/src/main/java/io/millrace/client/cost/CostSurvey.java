@@ -1,7 +1,8 @@
 package io.millrace.client.cost;
 
-import static io.millrace.client.cost.LimitedSender.ifAnswered;
+import static io.millrace.client.LimitedSender.ifAnswered;
 
+import io.millrace.client.LimitedSender;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.client.plan.Cost;

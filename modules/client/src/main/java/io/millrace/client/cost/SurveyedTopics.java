@@ -1,6 +1,6 @@
 package io.millrace.client.cost;
 
-import static io.millrace.client.cost.LimitedSender.ifAnswered;
+import static io.millrace.client.LimitedSender.ifAnswered;
 
 import io.millrace.client.Call;
 import io.millrace.client.RequestSender;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.Call;
+import io.millrace.client.LimitedSender;
 import io.millrace.client.TestSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.cluster.RaiseLevel;

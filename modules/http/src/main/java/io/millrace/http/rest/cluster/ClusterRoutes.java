@@ -103,11 +103,7 @@ public final class ClusterRoutes {
                     .field("feature_level", level.number())
                     .field("supported_feature_level", ClusterLevel.NEWEST.number())
                     .field("nodes", cluster.nodes().size())
-                    .field(
-                            "running_nodes",
-                            cluster.nodes().stream()
-                                    .filter(node -> node.state().isRunning())
-                                    .count())
+                    .field("running_nodes", cluster.countRunningNodes())
                     .field("topics", cluster.topics().size())
                     .field("partitions", ClusterState.countPartitions(cluster.topics()))
                     .field("offline_partitions", health.offline())

@@ -1,9 +1,5 @@
-package io.millrace.client.cost;
+package io.millrace.client;
 
-import io.millrace.client.Call;
-import io.millrace.client.RequestSender;
-import io.millrace.client.Retries;
-import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends the requests of one survey until its time is up, and does not wait twice for a silent node. Any thread
 /// may use it.
-final class LimitedSender implements RequestSender {
+public final class LimitedSender implements RequestSender {
 
     private static final Logger LOG = LoggerFactory.getLogger(LimitedSender.class);
 
@@ -26,18 +22,18 @@ final class LimitedSender implements RequestSender {
     private final long deadlineNs;
     private final Set<Integer> silentNodes = ConcurrentHashMap.newKeySet();
 
-    LimitedSender(RequestSender kafka, Duration limit) {
+    public LimitedSender(RequestSender kafka, Duration limit) {
         this.kafka = kafka;
         this.deadlineNs = System.nanoTime() + limit.toNanos();
     }
 
     /// Empty if the cluster refuses the query, lacks its API, or does not respond as expected. No failure of a
-    /// count may stop the change.
-    static <R> Optional<R> ifAnswered(Retries.Attempt<R> query) throws InterruptedException {
+    /// count may stop the work that it is for.
+    public static <R> Optional<R> ifAnswered(Retries.Attempt<R> query) throws InterruptedException {
         try {
             return Optional.of(query.run());
         } catch (IOException | RuntimeException e) {
-            LOG.debug("a cost is unknown", e);
+            LOG.debug("a figure is unknown", e);
             return Optional.empty();
         }
     }

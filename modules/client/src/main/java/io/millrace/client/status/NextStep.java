@@ -1,0 +1,58 @@
+package io.millrace.client.status;
+
+import io.millrace.client.cluster.ToleranceText;
+import io.millrace.client.queue.QueueDescription;
+import io.millrace.model.access.MissingRight;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Something in a [ClusterStatus] that needs a person.
+///
+/// @param finding what was found
+/// @param action  what to do; may contain a command
+public record NextStep(String finding, String action) {
+
+    /// The most urgent first: what is broken, then what nobody reads, then what could break.
+    public static List<NextStep> of(ClusterStatus status) {
+        var steps = new ArrayList<NextStep>();
+        for (var problem : status.problems()) steps.add(new NextStep(problem.detail(), problem.next()));
+        for (var problem : status.storageProblems()) steps.add(new NextStep(problem, "see: millrace storage status"));
+        boolean isBroken = !steps.isEmpty();
+        for (var queue : Objects.requireNonNullElse(status.queues(), List.<QueueDescription>of())) addFor(queue, steps);
+        for (var group : Objects.requireNonNullElse(status.groups(), List.<GroupBacklog>of()))
+            if (isPositive(group.lag()) && Objects.equals(group.members(), 0))
+                steps.add(new NextStep(
+                        "group %s is behind, and has no members".formatted(group.group()),
+                        "start its consumers; see: millrace why " + MissingRight.quote(group.group())));
+        // the risks of a broken cluster repeat its problems
+        if (!isBroken && status.tolerance() != null)
+            for (var risk : status.tolerance().risks())
+                steps.add(new NextStep(ToleranceText.detail(risk), ToleranceText.next(risk)));
+        return steps;
+    }
+
+    private static void addFor(QueueDescription queue, List<NextStep> steps) {
+        var name = MissingRight.quote(queue.name());
+        for (var stall : queue.stalls())
+            steps.add(new NextStep(
+                    "queue %s is held up because %s"
+                            .formatted(queue.name(), stall.reason().cause()),
+                    "see: millrace queue describe " + name));
+        if (isPositive(queue.counts().ready())
+                && queue.workers() != null
+                && queue.workers().isEmpty())
+            steps.add(new NextStep(
+                    "queue %s has jobs, and no workers".formatted(queue.name()),
+                    "start its workers; see: millrace why " + name));
+        if (isPositive(queue.counts().dead()) && queue.deadLetterTopic() != null)
+            steps.add(new NextStep(
+                    "queue %s has dead letters".formatted(queue.name()),
+                    "see: millrace dlq list " + MissingRight.quote(queue.deadLetterTopic())));
+    }
+
+    private static boolean isPositive(@Nullable Long count) {
+        return count != null && count > 0;
+    }
+}
