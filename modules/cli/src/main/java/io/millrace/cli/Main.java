@@ -1,14 +1,5 @@
 package io.millrace.cli;
 
-import io.millrace.cli.acl.AclCommands;
-import io.millrace.cli.activity.ClientCommands;
-import io.millrace.cli.activity.Why;
-import io.millrace.cli.apply.Apply;
-import io.millrace.cli.apply.Export;
-import io.millrace.cli.certificate.CertificateCommands;
-import io.millrace.cli.cluster.ClusterCommands;
-import io.millrace.cli.cluster.DevCluster;
-import io.millrace.cli.cluster.NodeCommands;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.ErrorExplanation;
@@ -16,35 +7,17 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StandardOutput;
 import io.millrace.cli.command.StandardOutputWriter;
 import io.millrace.cli.command.UsageError;
-import io.millrace.cli.config.ConfigCommands;
-import io.millrace.cli.dlq.DlqCommands;
-import io.millrace.cli.group.GroupCommands;
-import io.millrace.cli.link.LinkCommands;
-import io.millrace.cli.logs.LogCommands;
-import io.millrace.cli.plan.Plan;
-import io.millrace.cli.queue.QueueCommands;
-import io.millrace.cli.quota.QuotaCommands;
-import io.millrace.cli.rabbitmq.RabbitCommands;
-import io.millrace.cli.records.Consume;
-import io.millrace.cli.records.Produce;
-import io.millrace.cli.schema.SchemaCommands;
-import io.millrace.cli.storage.StorageCommands;
-import io.millrace.cli.topic.TopicCommands;
-import io.millrace.cli.txn.TxnCommands;
-import io.millrace.cli.user.UserCommands;
 import io.millrace.model.ArgumentEncoding;
 import io.millrace.model.system.Errno;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
@@ -52,9 +25,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Entry point of the `millrace` program: parses the command line, runs one command and exits with its exit code.
 public final class Main {
-
-    /// All top-level commands, in the order of the help.
-    private static final Map<String, Supplier<Object>> COMMANDS = commands();
 
     private Main() {}
 
@@ -79,6 +49,11 @@ public final class Main {
             context.err().println("millrace: " + unreadable.get());
             return ExitCode.USAGE;
         }
+        var misplaced = UsageError.ofVerbFirst(line.getCommandSpec(), List.of(args));
+        if (misplaced.isPresent()) {
+            context.err().println(misplaced.get().message(context));
+            return ExitCode.USAGE;
+        }
         try {
             int exit = line.execute(args);
             context.out().flush();
@@ -96,51 +71,17 @@ public final class Main {
         return args;
     }
 
-    private static Map<String, Supplier<Object>> commands() {
-        var commands = new LinkedHashMap<String, Supplier<Object>>();
-        commands.put("start", Start::new);
-        commands.put("dev", DevCluster::new);
-        commands.put("topic", TopicCommands::new);
-        commands.put("produce", Produce::new);
-        commands.put("consume", Consume::new);
-        commands.put("schema", SchemaCommands::new);
-        commands.put("queue", QueueCommands::new);
-        commands.put("group", GroupCommands::new);
-        commands.put("client", ClientCommands::new);
-        commands.put("why", Why::new);
-        commands.put("txn", TxnCommands::new);
-        commands.put("dlq", DlqCommands::new);
-        commands.put("cluster", ClusterCommands::new);
-        commands.put("node", NodeCommands::new);
-        commands.put("storage", StorageCommands::new);
-        commands.put("link", LinkCommands::new);
-        commands.put("rabbitmq", RabbitCommands::new);
-        commands.put("user", UserCommands::new);
-        commands.put("cert", CertificateCommands::new);
-        commands.put("config", ConfigCommands::new);
-        commands.put("quota", QuotaCommands::new);
-        commands.put("acl", AclCommands::new);
-        commands.put("apply", Apply::new);
-        commands.put("export", Export::new);
-        commands.put("log", LogCommands::new);
-        commands.put("plan", Plan::new);
-        commands.put("version", Version::new);
-        commands.put("prepare", Prepare::new);
-        commands.put("sim", Sim::new);
-        return commands;
-    }
-
     /// Registers only the command that is called. Parsing the options of all commands would take longer than most
     /// commands run. For an unknown command or `--help` all are registered.
     static CommandLine commandLine(CommandContext context, String... args) {
         var factory = factory(context);
         var line = new CommandLine(new Root(), factory);
         var first = args.length == 0 ? "" : args[0];
-        COMMANDS.forEach((name, command) -> {
-            if (name.equals(first) || !COMMANDS.containsKey(first)) {
-                line.addSubcommand(name, withContext(command.get(), context));
-            }
-        });
+        var called = CommandCatalog.find(first);
+        for (var command : called.map(List::of).orElseGet(CommandCatalog::all))
+            line.addSubcommand(command.name(), withContext(command.factory().get(), context));
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandCatalog::renderByTask);
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         return line.setColorScheme(CommandLine.Help.defaultColorScheme(context.supportsStyle() ? Ansi.ON : Ansi.OFF))
                 .setUsageHelpAutoWidth(false)
                 .setUsageHelpWidth(110)

@@ -78,6 +78,7 @@ public final class ClusterCommandSteps {
             assertEquals("up", node(id).get("state"));
             assertTrue(JsonTree.number(node(id), "leads") >= 2, "the work is spread");
         }
+        until("a healthy status", () -> run("status").out().startsWith("health    healthy\n"));
     }
 
     /// A drained node leads no partitions, and leads them again after `--undo`.
@@ -110,6 +111,10 @@ public final class ClusterCommandSteps {
         assertEquals("fenced", node(id).get("state"));
         assertEquals(0L, json("cluster", "describe", "--json").get("offline"));
         until("a risk", () -> run("cluster", "describe").out().contains("no majority of the voters would remain"));
+        var status = run("status").exits(ExitCode.FAILED).out();
+        assertTrue(status.startsWith("health    degraded: node %d is down".formatted(id)), status);
+        assertTrue(status.contains("the loss of any node: no"), status);
+        assertTrue(status.contains("start it again"), status);
         var refused = run("cluster", "wait", "--timeout", "1s").exits(ExitCode.FAILED);
         assertTrue(refused.err().contains("waiting: node " + id + " is not up"), refused.err());
         assertTrue(refused.err().contains("do not stop another node yet"), refused.err());
@@ -161,6 +166,9 @@ public final class ClusterCommandSteps {
         until(
                 "node " + kept.other() + " up",
                 () -> "up".equals(node(kept.other()).get("state")));
+        var status =
+                JsonTree.object(run("status", "--json").exits(ExitCode.FAILED).out());
+        assertEquals("unavailable", status.get("health"));
         var words = List.of("topic", "recover-partition", kept.topic(), "0");
         var asked = run(words.toArray(String[]::new)).exits(ExitCode.USAGE);
         assertTrue(asked.err().contains("add --yes"), asked.err());

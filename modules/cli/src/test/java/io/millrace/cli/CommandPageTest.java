@@ -87,7 +87,7 @@ class CommandPageTest {
         writeBlock("## Shared options");
         writeBlock("""
                 Commands that connect to a cluster have `--bootstrap`, `--command-config` and `--timeout`. All commands but
-                `start` and `sim` have `--json` and `--debug`. An option that is marked "as above" is described here, or
+                `start`, `sim` and `completion` have `--json` and `--debug`. An option that is marked "as above" is described here, or
                 at an earlier command of the same family.""");
         writeList(List.copyOf(uses.keySet()));
         for (var family : children(root).toList()) writeFamily(family, new ArrayList<>(uses.keySet()));

@@ -53,6 +53,16 @@ class MainTest {
         }
     }
 
+    @Test
+    void theHelpGroupsTheCommandsByTask() {
+        var help = CliRun.of("--help").out();
+        assertTrue(help.contains("\n\nRun nodes:\n  start "), help);
+        assertTrue(help.contains("\n\nFind problems:\n  status "), help);
+        for (var command : CommandCatalog.all())
+            assertTrue(help.contains("\n  " + command.name() + " "), command.name());
+        assertEquals(List.of(), help.lines().filter(line -> line.length() > 120).toList());
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -131,6 +141,8 @@ class MainTest {
                 "log verify",
                 "config import",
                 "plan",
+                "status",
+                "completion",
                 "version",
                 "start",
                 "prepare",
@@ -161,6 +173,16 @@ class MainTest {
 
     @ParameterizedTest
     @CsvSource({
+        "create topic x -p 3, 'unknown command ''create''; did you mean: topic create x -p 3?'",
+        "creat topic x, 'did you mean: topic create x?'",
+        "get topics, 'did you mean: topic list?'",
+        "get group g --json, 'did you mean: group describe g --json?'",
+        "get config a, 'did you mean: config get a?'",
+        "create, 'the noun comes first: topic create, queue create'",
+        "topic rm x, did you mean delete?",
+        "topic produce x, use produce TOPIC",
+        "completion fish, expected one of",
+        "topic create x -r 0, --replicas must be at least 1",
         "topik, unknown command 'topik'; did you mean topic? See millrace --help",
         "topic creat x, unknown command 'creat'; did you mean create? See millrace topic --help",
         "topic create x --partitons 3, did you mean --partitions? See millrace topic create --help",
@@ -260,12 +282,15 @@ class MainTest {
     @ValueSource(
             strings = {
                 "topic list",
+                "topic create a -p 3 -r 3 -c cleanup.policy=compact",
+                "topic alter a -p 6",
+                "queue create a -p 3 -r 3",
                 "topic create a --partitions 3 --replication-factor 1",
                 "consume a --from-beginning --max-messages 5",
                 "consume a --from-beginning --group g",
                 "produce a v"
             })
-    void flagsOfKafkasToolsWithTheSameMeaningAreAccepted(String words) throws IOException {
+    void flagsOfOtherToolsWithTheSameMeaningAreAccepted(String words) throws IOException {
         var address = closedPort();
         var all = new ArrayList<>(List.of(words.split(" ", -1)));
         all.addAll(List.of("--bootstrap-server", address));
@@ -301,6 +326,7 @@ class MainTest {
                 "group list",
                 "group describe g",
                 "txn hanging",
+                "status",
                 "cluster describe",
                 "config get a --topic b"
             })

@@ -84,6 +84,9 @@ class StorageCommandsScenario {
         assertTrue(status.at("/topics/0/partitions/0/localStartOffset").asInt() >= 200, status::toString);
         long bytes = status.at("/topics/0/remoteBytes").asLong();
         assertEquals(10, bytes / RECORDS / 1_000, "kilobytes for each record");
+        Millrace.run(node.bootstrap(), "storage", "flush");
+        var overview = CliRun.at(node.bootstrap(), new byte[0], "status").out();
+        assertTrue(overview.matches("(?s).*\nbackup +\\w+ ago, in file://.*"), overview);
 
         topic.set(Map.of("remote.log.copy.disable", "true"));
         var rest = HttpApi.of(node)

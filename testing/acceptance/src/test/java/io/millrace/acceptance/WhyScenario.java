@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -171,6 +172,9 @@ class WhyScenario {
                                 .at("/uncommitted/0/lag")
                                 .asInt(-1));
                 assertTrue(broker.run("group describe " + name + " --json").contains("\"totalLag\":" + lag));
+                var overview = CliRun.at(broker.process.bootstrap(), new byte[0], "status", "--json")
+                        .out();
+                assertTrue(overview.contains("{\"group\":\"%s\",\"lag\":%d,".formatted(name, lag)), overview);
                 var group = broker.api.get(GROUPS + name);
                 assertEquals(group.at("/members/0/member_id"), group.at("/leader"));
                 assertEquals("127.0.0.1", group.at("/members/0/host").asText());

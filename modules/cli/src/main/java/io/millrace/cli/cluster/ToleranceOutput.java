@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the cluster would survive, as `cluster describe` and `cluster wait` print it.
+/// What the cluster would survive, as `status`, `cluster describe` and `cluster wait` print it.
 ///
 /// @param report null if it is unknown
-record ToleranceOutput(@Nullable ToleranceReport report) {
+public record ToleranceOutput(@Nullable ToleranceReport report) {
 
     static final ToleranceOutput UNKNOWN = new ToleranceOutput(null);
 
@@ -46,8 +46,7 @@ record ToleranceOutput(@Nullable ToleranceReport report) {
                         losesRecords ? " or lose records" : "");
     }
 
-    @Nullable
-    Map<String, @Nullable Object> toJson() {
+    public @Nullable Map<String, @Nullable Object> toJson() {
         if (report == null) return null;
         return Json.object(
                 "survivesAnyNode", report.survivesAnyNode(),

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Suggests the equivalent of commands and flags of Kafka's own tools that `millrace` does not have.
+/// Suggests the equivalent of commands and flags that Kafka's own tools or rpk have, and `millrace` has not.
 ///
 /// Flags of Kafka's tools with exactly the same meaning are accepted, hidden from the help (`--bootstrap-server`),
 /// and are not listed here.
@@ -53,6 +53,15 @@ final class KafkaToolHints {
             entry("--start-offset", "not needed: the offset is found automatically."),
             entry("--max-transaction-timeout", "not needed."),
             entry("group lag", "use describe."),
+            entry("group seek", "use reset-offsets."),
+            entry("topic produce", "use produce TOPIC, without the word topic."),
+            entry("topic consume", "use consume TOPIC, without the word topic."),
+            entry("topic add-partitions", "use alter NAME --partitions N."),
+            entry("topic alter-config", "use alter NAME --config KEY=VALUE."),
+            entry("topic trim-prefix", "use delete-records."),
+            entry("cluster health", "use status, without the word cluster."),
+            entry("cluster status", "use status, without the word cluster."),
+            entry("--brokers", "use --bootstrap."),
             entry("txn find-hanging", "use hanging."),
             entry("txn describe-producers", "use producers."),
             entry("txn forceTerminateTransaction", "use fence."),
@@ -64,7 +73,7 @@ final class KafkaToolHints {
 
     private KafkaToolHints() {}
 
-    /// The hint for `word`, which `command` does not have; empty if Kafka's tools do not have it either.
+    /// The hint for `word`, which `command` does not have; empty if those tools do not have it either.
     static Optional<String> hintFor(CommandSpec command, String word) {
         var hint = Optional.ofNullable(HINTS.get(command.name() + " " + word));
         if (!word.startsWith("--")) return hint;

@@ -1,6 +1,7 @@
 package io.millrace.cli.command;
 
 import io.millrace.config.SpellingSuggestion;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -27,6 +28,14 @@ public record UsageError(CommandSpec command, String problem, Optional<String> s
         return new UsageError(command, rephrase(thrown, command), Optional.empty());
     }
 
+    /// The error for a command line that begins with a verb, as those of kubectl do: `create topic orders`.
+    ///
+    /// @param root has all commands, unless the first word is a command
+    public static Optional<UsageError> ofVerbFirst(CommandSpec root, List<String> words) {
+        return VerbFirst.suggest(root, words)
+                .map(hint -> new UsageError(root, "unknown command '" + words.getFirst() + "'", Optional.of(hint)));
+    }
+
     /// `millrace topic: unknown command 'crate'; did you mean create? See millrace topic --help`
     public String message(CommandContext context) {
         var help = context.replaceProgramName(command.qualifiedName() + " --help");
@@ -40,6 +49,7 @@ public record UsageError(CommandSpec command, String problem, Optional<String> s
         var valid =
                 isOption ? command.optionsMap().keySet() : command.subcommands().keySet();
         var suggestion = KafkaToolHints.hintFor(command, word)
+                .or(() -> VerbFirst.subcommandFor(command, word).map(verb -> "did you mean " + verb + "?"))
                 .or(() -> SpellingSuggestion.suggestWord(word, valid).map(near -> "did you mean " + near + "?"));
         if (isOption) return new UsageError(command, "unknown option '" + wrong + "'", suggestion);
         if (valid.isEmpty()) return new UsageError(command, "'" + wrong + "' is one argument too many", suggestion);

@@ -38,10 +38,16 @@ final class QueueCreate extends QueueCommand {
     @Mixin
     private final QueueOptions options = new QueueOptions();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Default: the cluster's num.partitions.")
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "Default: the cluster's num.partitions.")
     private @Nullable Integer partitions;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Default: the cluster's default.replication.factor.")
+    @Option(
+            names = {"-r", "--replicas"},
+            paramLabel = "N",
+            description = "Default: the cluster's default.replication.factor.")
     private @Nullable Integer replicas;
 
     @Option(

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The figures and settings of a queue as lines of text.
-final class QueueText {
+public final class QueueText {
 
     private static final String UNKNOWN = "?";
 
@@ -20,12 +20,13 @@ final class QueueText {
         return "%-12s %s".formatted(label, known(value));
     }
 
-    static Object known(@Nullable Object value) {
+    /// A question mark in place of null.
+    public static Object known(@Nullable Object value) {
         return value == null ? UNKNOWN : value;
     }
 
     /// The age of the oldest record; a dash if there is none.
-    static String oldest(QueueCounts counts, long nowMs) {
+    public static String oldest(QueueCounts counts, long nowMs) {
         var ageMs = counts.oldestAgeMs(nowMs);
         if (ageMs != null) return DurationFormat.formatShort(ageMs);
         return Stream.of(counts.ready(), counts.inFlight(), counts.retrying()).allMatch(Long.valueOf(0)::equals)

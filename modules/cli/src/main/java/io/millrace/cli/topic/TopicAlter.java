@@ -54,7 +54,7 @@ final class TopicAlter extends AdminCommand {
     private String name = "";
 
     @Option(
-            names = "--partitions",
+            names = {"-p", "--partitions"},
             paramLabel = "N",
             description = "New number of partitions; must be larger than the current one.")
     private @Nullable Integer partitions;
@@ -65,7 +65,7 @@ final class TopicAlter extends AdminCommand {
     private boolean keepsOrder;
 
     @Option(
-            names = {"--replicas", "--replication-factor"},
+            names = {"-r", "--replicas", "--replication-factor"},
             paramLabel = "N",
             description = "New number of replicas of each partition.")
     private @Nullable Integer replicas;
@@ -73,7 +73,10 @@ final class TopicAlter extends AdminCommand {
     @Option(names = "--wait", description = "With --replicas: wait until the new replicas are in sync.")
     private boolean wait;
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Change a setting. May be repeated.")
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "Change a setting. May be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(names = "--unset", paramLabel = "KEY", description = "Reset a setting to its default. May be repeated.")

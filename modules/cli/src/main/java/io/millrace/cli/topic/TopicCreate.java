@@ -43,10 +43,16 @@ final class TopicCreate extends AdminCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the topic.")
     private String name = "";
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Default: the cluster's num.partitions.")
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "Default: the cluster's num.partitions.")
     private @Nullable Integer partitions;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Default: the cluster's default.replication.factor.")
+    @Option(
+            names = {"-r", "--replicas"},
+            paramLabel = "N",
+            description = "Default: the cluster's default.replication.factor.")
     private @Nullable Short replicas;
 
     @Option(names = "--replication-factor", hidden = true, description = "The name of --replicas in Kafka's own tools.")
@@ -54,7 +60,10 @@ final class TopicCreate extends AdminCommand {
         if (factor != null) replicas = factor;
     }
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting of the topic. May be repeated.")
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "A setting of the topic. May be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(names = "--if-not-exists", description = "Succeed without changing anything if the topic exists.")
