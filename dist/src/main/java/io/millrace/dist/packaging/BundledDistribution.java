@@ -60,6 +60,14 @@ final class BundledDistribution {
                 "--output",
                 home.resolve("runtime").toString());
         Files.createDirectory(home.resolve("aot"));
+        addCompletion(home, "bash", "completion/millrace.bash");
+        addCompletion(home, "zsh", "completion/_millrace");
+    }
+
+    private static void addCompletion(Path home, String shell, String file) throws IOException, InterruptedException {
+        var launcher = home.resolve("bin/millrace").toString();
+        Files.createDirectories(home.resolve(file).getParent());
+        Files.writeString(home.resolve(file), Tool.output("env", "MILLRACE_AOT=off", launcher, "completion", shell));
     }
 
     /// Adds the JVM's archive of its own classes. It saves less time than start-up caches, but is reproducible.

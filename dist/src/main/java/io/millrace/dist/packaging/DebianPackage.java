@@ -63,6 +63,8 @@ final class DebianPackage {
         for (var name : List.of("aot", "bin", "lib", "runtime"))
             files.copy(distribution.resolve(name), HOME + "/" + name);
         files.link("usr/bin/millrace", "../lib/millrace/bin/millrace");
+        files.copy(distribution.resolve("completion/millrace.bash"), "usr/share/bash-completion/completions/millrace");
+        files.copy(distribution.resolve("completion/_millrace"), "usr/share/zsh/vendor-completions/_millrace");
         for (var name : List.of("deploy", "docs", "examples"))
             files.copy(distribution.resolve(name), "usr/share/doc/millrace/" + name);
         files.text(
