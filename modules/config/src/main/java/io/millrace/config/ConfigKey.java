@@ -1,5 +1,6 @@
 package io.millrace.config;
 
+import io.millrace.model.Unit;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -211,17 +212,56 @@ public record ConfigKey<T>(
     ///
     /// @throws IllegalArgumentException when it is invalid; the message names the setting and what is allowed
     public T parse(String text) {
+        return parse(text, "'" + withoutCredentials(text) + "'");
+    }
+
+    private T parse(String text, String quoted) {
         T value;
         try {
             value = parser.parse(text.trim());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "%s: '%s' %s".formatted(name, withoutCredentials(text), e.getMessage()), e);
+            throw new IllegalArgumentException("%s: %s %s".formatted(name, quoted, e.getMessage()), e);
         }
         if (!bound.predicate.test(value))
-            throw new IllegalArgumentException(
-                    "%s: '%s' must be %s".formatted(name, withoutCredentials(text), bound.description));
+            throw new IllegalArgumentException("%s: %s must be %s".formatted(name, quoted, bound.description));
         return value;
+    }
+
+    /// Converts a time or a size as people type it, such as `7d`, to the plain number that [#parse] takes. Numbers,
+    /// and the values of settings without a [#unit], stay as they are.
+    ///
+    /// @throws IllegalArgumentException if the text is no number, and no allowed time or size either
+    public String plainText(String typed) {
+        var unit = unit();
+        if (unit.isEmpty() || typed.isBlank() || isNumber(typed.trim())) return typed;
+        var quoted = "'" + withoutCredentials(typed) + "'";
+        String number;
+        try {
+            number = Long.toString(unit.get().parse(typed));
+        } catch (IllegalArgumentException e) {
+            var noLimit = range().startsWith("-1 (no limit)") ? "; -1 means no limit" : "";
+            throw new IllegalArgumentException("%s: %s %s%s".formatted(name, quoted, e.getMessage(), noLimit), e);
+        }
+        parse(number, "%s (%s %s)".formatted(quoted, number, unit.get()));
+        return number;
+    }
+
+    private boolean isNumber(String text) {
+        return type == Type.DOUBLE
+                ? text.matches("[+-]?(Infinity|0[xX].+|(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?[dDfF]?)")
+                : text.matches("[+-]?\\p{Nd}+");
+    }
+
+    /// The unit of a time or a size; empty for other settings. As in Kafka, the end of the name declares it.
+    public Optional<Unit> unit() {
+        if (type != Type.INT && type != Type.LONG && type != Type.DOUBLE) return Optional.empty();
+        if (name.endsWith(".ms")) return Optional.of(Unit.MILLISECONDS);
+        if (name.endsWith(".seconds")) return Optional.of(Unit.SECONDS);
+        if (name.endsWith(".minutes")) return Optional.of(Unit.MINUTES);
+        if (name.endsWith(".hours")) return Optional.of(Unit.HOURS);
+        if (name.endsWith(".bytes") || name.endsWith(".buffer.size")) return Optional.of(Unit.BYTES);
+        boolean isRate = name.endsWith(".bytes.per.second") || name.endsWith(".throttled.rate");
+        return isRate ? Optional.of(Unit.BYTES_PER_SECOND) : Optional.empty();
     }
 
     /// A text as a message may quote it: if it looks like a URL, without `user:secret@` and without its query.

@@ -15,7 +15,8 @@ public final class ServerSettings {
 
     public static final ConfigKey<Integer> NODE_ID = ConfigKey.ofInt("node.id", 1)
             .allow(v -> v >= 0, "0 or more")
-            .doc("The id of this node in its cluster. A data directory keeps the id it was created with.")
+            .doc("The id of this node in its cluster. A data directory keeps the id it was created with. With a list of"
+                    + " peers, it only finds this node in the list, and the cluster assigns the id.")
             .differsFromKafka("a single node needs no id");
 
     public static final ConfigKey<Integer> BROKER_ID = ConfigKey.ofInt("broker.id", -1)

@@ -48,6 +48,15 @@ class ConfigurationPageTest {
                 topics and groups, and [some of the server](#changes-at-run-time), can be changed at run time through
                 Kafka's admin API.
 
+                A time or a size can have a unit, as in `retention.ms=7d` or `segment.bytes=512MiB`: in a node's settings,
+                on the command line, in cluster files, over HTTP and in the console. Kafka's own tools and clients take
+                only numbers, and every tool shows numbers.
+
+                | Value | Units | Without a unit |
+                |---|---|---|
+                | time | `ms`, `s`, `m` (minutes), `h`, `d`, `w`; combined as in `1h30m` | as the name says, such as `.ms` or `.hours` |
+                | size | `KiB`, `MiB`, `GiB`, `TiB`, as in `1.5GiB`; `KB`, `MB`, `GB` and `TB` mean the same | bytes |
+
                 Values can come from elsewhere, with Kafka's config providers for environment variables, files and
                 directories. A reference that cannot be replaced is an error:
 

@@ -132,14 +132,16 @@ public final class JsonFields<E extends Exception> {
     }
 
     /// A whole number in a range.
-    ///
-    /// @param min not negative
     public long number(long min, long max) throws E {
         boolean isWhole = parser.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        long value = isWhole ? parser.getLongValue() : -1;
-        if (value >= min && value <= max) return value;
+        if (isWhole && parser.getLongValue() >= min && parser.getLongValue() <= max) return parser.getLongValue();
         throw invalid("%s is not a whole number from %d to %d".formatted(name(), min, max));
+    }
+
+    /// Whether the value of the field is a string.
+    public boolean isText() {
+        return parser.currentToken() == JsonToken.VALUE_STRING;
     }
 
     /// The refusal of the current field.
@@ -152,7 +154,8 @@ public final class JsonFields<E extends Exception> {
         return refusal.apply(detail);
     }
 
-    private String name() {
+    /// The name of the current field.
+    public String name() {
         return String.valueOf(parser.currentName());
     }
 }

@@ -133,6 +133,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
         var steps =
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
         var warnings = new ArrayList<>(creation.warnings());
+        if (steps.stream().anyMatch(CreateTopics.class::isInstance)) warnings.addAll(topic.creationWarnings());
         // the entry follows that advice already
         if (topic.namesConsumers()) warnings.removeIf(QueueRetention.growthWarning(wanted.name())::equals);
         return new Plan(steps, warnings);

@@ -7,6 +7,9 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicSpec;
+import io.millrace.config.ImplausibleValues;
+import io.millrace.config.SettingRegistry;
+import io.millrace.config.SettingRegistry.Scope;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.model.owner.OwnedObject;
@@ -26,6 +29,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A topic in the file, or the topic of a queue in the file.
+///
+/// @param config has plain numbers for times and sizes, so that it can be compared with the cluster's settings
 record TopicEntry(
         Entry entry,
         String name,
@@ -45,6 +50,12 @@ record TopicEntry(
             throw entry.invalid("config", "use the field replicas instead of the setting replication.factor");
         if (config.containsKey(ViewSettings.SOURCE.name()))
             throw entry.invalid("config", "a view belongs in the list views");
+        try {
+            config.replaceAll((setting, typed) -> SettingRegistry.plainText(Scope.TOPIC, setting, typed));
+        } catch (IllegalArgumentException e) {
+            // the exit code of a value that the cluster refuses
+            throw CommandException.failed(entry.place() + ": " + e.getMessage(), null, e);
+        }
         return new TopicEntry(
                 entry,
                 entry.required("name"),
@@ -70,7 +81,9 @@ record TopicEntry(
     }
 
     Plan plan(RequestSender kafka, ExistingTopics existing) throws Exception {
-        if (!existing.has(name)) return Plan.of(new CreateTopics(new TopicSpec(name, partitions, replicas, config)));
+        if (!existing.has(name))
+            return new Plan(
+                    List.of(new CreateTopics(new TopicSpec(name, partitions, replicas, config))), creationWarnings());
         if (existing.view(name).isPresent())
             throw CommandException.failed(
                     name + " exists, and is a view", "delete the view first, or choose another name");
@@ -80,6 +93,11 @@ record TopicEntry(
         var newPartitions = Objects.equals(partitions, existing.partitions(name)) ? null : partitions;
         var newReplicas = Objects.equals(replicas, existing.replicas(name)) ? null : replicas;
         return TopicChange.plan(kafka, new TopicSpec(name, newPartitions, newReplicas, changed), keepsOrder);
+    }
+
+    /// The warnings about implausible values, for a topic that does not exist yet.
+    List<String> creationWarnings() throws CommandException {
+        return ImplausibleValues.ofTopic(name, entry.settings("config"));
     }
 
     /// Resets the settings that the entry lacks.

@@ -1,14 +1,10 @@
 package io.millrace.cli.command;
 
 import io.millrace.model.ByteSizeText;
-import java.util.Locale;
-import java.util.regex.Pattern;
 
 /// Parses and formats numbers of bytes. The units are powers of 1024, so that what somebody types is what the
 /// output shows. Only `plan` has decimal units.
 public final class ByteSizeFormat {
-
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?) ?(?:([KMGTP])I?)?B?");
 
     private ByteSizeFormat() {}
 
@@ -21,12 +17,9 @@ public final class ByteSizeFormat {
     ///
     /// @throws IllegalArgumentException if `text` is not a size
     public static long parse(String text) {
-        var matcher = SIZE.matcher(text.toUpperCase(Locale.ROOT));
-        if (!matcher.matches())
-            throw new IllegalArgumentException("'" + text + "' is not a size such as 500MB, 50GB or 1.5TB");
-        var unit = matcher.group(2);
-        int power = unit == null ? 0 : 1 + "KMGTP".indexOf(unit);
-        return (long) (Double.parseDouble(matcher.group(1)) * Math.pow(1024, power));
+        return ByteSizeText.parse(text)
+                .orElseThrow(() ->
+                        new IllegalArgumentException("'" + text + "' is not a size such as 500MB, 50GB or 1.5TB"));
     }
 
     /// Converts a size on the command line.

@@ -7,6 +7,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.client.config.ChangeSettings;
+import io.millrace.client.config.TypedSettings;
 import io.millrace.client.plan.Plan;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.json.Json;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = "Change settings, all or none of them. Settings that are not named keep their values.",
         footer = {
             "",
-            "Example: millrace config set retention.ms=86400000 --topic orders",
+            "Example: millrace config set retention.ms=7d --topic orders",
             "JSON: {\"kind\",\"name\",\"set\":{}}"
         })
 final class ConfigSet extends AdminCommand {
@@ -44,12 +45,13 @@ final class ConfigSet extends AdminCommand {
     @Override
     public int execute() throws Exception {
         var resource = target.resolve(kafka());
-        if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), settings)), confirmation))
+        var plain = TypedSettings.toPlain(resource.type(), resource.name(), settings);
+        if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), plain)), confirmation))
             return ExitCode.OK;
         if (json) {
-            print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", settings));
+            print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", plain));
         } else {
-            settings.forEach((key, value) -> out().println(ConfigTarget.format(resource) + ": " + key + " = " + value));
+            plain.forEach((key, value) -> out().println(ConfigTarget.format(resource) + ": " + key + " = " + value));
         }
         var minInSync = settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS);
         if (minInSync != null && resource.type() == ConfigResource.Type.TOPIC) {

@@ -9,6 +9,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.config.TypedSettings;
 import io.millrace.client.topic.AddPartitions;
 import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicMetadata;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,7 +115,8 @@ final class TopicAlter extends AdminCommand {
                             + "; the number of partitions can only grow",
                     null);
         }
-        var config = new LinkedHashMap<String, @Nullable String>(settings);
+        var plain = TypedSettings.toPlain(ConfigResource.Type.TOPIC, name, settings);
+        var config = new LinkedHashMap<String, @Nullable String>(plain);
         for (var setting : unset)
             if (config.put(setting, null) != null)
                 throw CommandException.failed(setting + " is both set and unset", null);
@@ -122,7 +125,7 @@ final class TopicAlter extends AdminCommand {
         if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(kafka(), name), Set.of()));
         boolean isInOrder =
                 plan.steps().stream().anyMatch(step -> step instanceof AddPartitions growth && growth.keepsOrder());
-        print(before, TopicMetadata.replicationFactor(topic), isInOrder);
+        print(plain, before, TopicMetadata.replicationFactor(topic), isInOrder);
         if (settings.containsKey(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)
                 || unset.contains(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)) {
             MinInSyncReplicasWarning.warning(kafka(), topic, settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS))
@@ -156,7 +159,7 @@ final class TopicAlter extends AdminCommand {
                         Integer.valueOf(partition.replicaNodes().size()).equals(replicas));
     }
 
-    private void print(int partitionsBefore, int replicasBefore, boolean isInOrder) {
+    private void print(Map<String, @Nullable String> set, int partitionsBefore, int replicasBefore, boolean isInOrder) {
         if (json) {
             print(Json.object(
                     "name",
@@ -168,12 +171,12 @@ final class TopicAlter extends AdminCommand {
                     "keepOrder",
                     isInOrder,
                     "set",
-                    settings,
+                    set,
                     "unset",
                     unset));
             return;
         }
-        settings.forEach((key, value) -> out().println(name + ": " + key + " = " + value));
+        set.forEach((key, value) -> out().println(name + ": " + key + " = " + value));
         unset.forEach(key -> out().println(name + ": " + key + " is back to its default"));
         if (partitions != null)
             out().println(name + ": partitions " + partitionsBefore + " -> " + partitions

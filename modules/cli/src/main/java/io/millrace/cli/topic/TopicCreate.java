@@ -9,7 +9,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
-import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.TopicSpec;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
         description = "Create a topic, and wait until every partition has a leader.",
         footer = {
             "",
-            "Example: millrace topic create orders --partitions 6 --config retention.ms=86400000",
+            "Example: millrace topic create orders --partitions 6 --config retention.ms=7d",
             "JSON: {\"name\",\"id\",\"partitions\",\"replicas\",\"created\"}"
         })
 final class TopicCreate extends AdminCommand {
@@ -83,7 +82,7 @@ final class TopicCreate extends AdminCommand {
         var topic = new TopicSpec(name, partitions, replicas == null ? null : replicas.intValue(), settings);
         boolean created = true;
         try {
-            if (!dryRun.run(this, Plan.of(new CreateTopics(topic)))) return ExitCode.OK;
+            if (!dryRun.run(this, CreateTopics.plan(topic))) return ExitCode.OK;
         } catch (ClientException e) {
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             if (!ifNotExists) {

@@ -3,6 +3,9 @@ package io.millrace.client.queue;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.DurationText;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -31,6 +34,11 @@ public record QueueSettings(
         @Nullable Long deadRetentionMs) {
 
     public static final long UNLIMITED = -1;
+
+    private static final long MIN_PLAUSIBLE_TTL_MS = 10_000;
+
+    /// Nobody looks at a dead letter in less time.
+    private static final long MIN_PLAUSIBLE_DEAD_RETENTION_MS = 600_000;
 
     /// Changes nothing.
     public static final QueueSettings NONE = new QueueSettings(null, null, null, null, null, null, null, null, null);
@@ -94,6 +102,18 @@ public record QueueSettings(
         put(config, TopicSettings.DELIVERY_DELAY_MS, delayMs);
         if (delayMs != null) put(config, TopicSettings.DELIVERY_DELAY, "on");
         return config;
+    }
+
+    /// The warnings about times so short that they were probably meant in another unit: `--keep-dead 30`.
+    List<String> warnings(String queue) {
+        var warnings = new ArrayList<String>();
+        if (ttlMs != null && ttlMs > 0 && ttlMs < MIN_PLAUSIBLE_TTL_MS)
+            warnings.add("queue %s gives up a job after only %s; for a longer time to live, add a unit, as in 7d"
+                    .formatted(queue, DurationText.formatShort(ttlMs)));
+        if (deadRetentionMs != null && deadRetentionMs >= 0 && deadRetentionMs < MIN_PLAUSIBLE_DEAD_RETENTION_MS)
+            warnings.add("queue %s deletes dead letters after only %s; to keep them longer, add a unit, as in 30d"
+                    .formatted(queue, DurationText.formatShort(deadRetentionMs)));
+        return warnings;
     }
 
     /// The settings of the dead-letter topic, by name.

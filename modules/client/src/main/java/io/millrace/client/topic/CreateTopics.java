@@ -4,7 +4,9 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Subject;
+import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
+import io.millrace.config.ImplausibleValues;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +25,14 @@ public record CreateTopics(List<TopicSpec> topics) implements Step {
 
     public CreateTopics(TopicSpec topic) {
         this(List.of(topic));
+    }
+
+    /// The plan for a topic as a user has typed it: times and sizes may have units, and implausible values get
+    /// warnings.
+    public static Plan plan(TopicSpec typed) throws ClientException {
+        return new Plan(
+                List.of(new CreateTopics(typed.withPlainNumbers())),
+                ImplausibleValues.ofTopic(typed.name(), typed.config()));
     }
 
     @Override

@@ -125,7 +125,7 @@ public record KafkaConfigImport(List<Setting> settings, List<StartupConfig.Probl
     private static Setting convertKnown(PropertiesParser.Entry entry, ConfigKey<?> key) {
         if (entry.value().contains("${")) return Setting.taken(entry);
         try {
-            key.parse(entry.value());
+            key.parse(key.plainText(entry.value()));
             return Setting.taken(entry);
         } catch (IllegalArgumentException e) {
             return Setting.omitted(entry, Outcome.REFUSED, String.valueOf(e.getMessage()));

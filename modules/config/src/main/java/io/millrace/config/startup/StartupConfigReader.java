@@ -1,6 +1,7 @@
 package io.millrace.config.startup;
 
 import io.millrace.config.ConfigKey;
+import io.millrace.config.ImplausibleValues;
 import io.millrace.config.Listeners;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.SettingRegistry;
@@ -130,7 +131,12 @@ public final class StartupConfigReader {
         var setting = settings.get(name);
         if (setting == null || ValueReferences.isProviderSetting(name)) return;
         switch (SettingRegistry.findForServer(name)) {
-            case SettingRegistry.Known(var key) -> validateValue(key, setting, settings, problems);
+            case SettingRegistry.Known(var key) -> {
+                validateValue(key, setting, settings, problems);
+                if (settings.containsKey(name))
+                    ImplausibleValues.ofServer(name, setting.text())
+                            .ifPresent(warning -> warnings.add(setting.source() + ": " + warning));
+            }
             case SettingRegistry.Accepted accepted -> {
                 warnings.add("%s: %s %s".formatted(setting.source(), name, accepted.reason()));
                 if (accepted.key() == null)
@@ -150,8 +156,9 @@ public final class StartupConfigReader {
             Map<String, StartupConfig.Value> settings,
             List<StartupConfig.Problem> problems) {
         try {
-            key.parse(setting.text());
-            settings.put(key.name(), new StartupConfig.Value(key.canonicalText(setting.text()), setting.source()));
+            var text = key.plainText(setting.text());
+            key.parse(text);
+            settings.put(key.name(), new StartupConfig.Value(key.canonicalText(text), setting.source()));
         } catch (IllegalArgumentException e) {
             var message = String.valueOf(e.getMessage());
             var prefix = key.name() + ": ";

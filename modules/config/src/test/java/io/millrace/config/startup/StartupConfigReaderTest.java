@@ -195,7 +195,7 @@ class StartupConfigReaderTest {
                 .addAssignments(List.of("transaction.max.timeout.ms=soon"))
                 .read(NO_PROVIDERS);
         assertEquals(
-                "--set: transaction.max.timeout.ms: 'soon' must be a whole number",
+                "--set: transaction.max.timeout.ms: 'soon' must be a whole number of milliseconds, or a time such as 30s, 15m, 12h or 7d",
                 read.problems().getFirst().toString());
     }
 

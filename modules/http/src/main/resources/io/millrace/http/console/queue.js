@@ -105,6 +105,7 @@ function parseSetting(name, text) {
   if (name === 'order') return text;
   if (name === 'priority') return text === 'true';
   if (name === 'retries' || text === '0') return Number(text);
+  if (/^(\d+[a-z]+){2,}$|^\d+w$/.test(text)) return text; // the node converts 1h30m and 2w
   return text === 'forever' ? -1 : parseUnits(text, UNITS);
 }
 

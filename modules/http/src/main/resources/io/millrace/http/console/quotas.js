@@ -3,7 +3,7 @@
 import {h, div, every, replace, button, heading} from './dom.js';
 import {get, send} from './api.js';
 import {Table} from './table.js';
-import {bytes, exactly, parseUnits} from './format.js';
+import {bytes, exactly} from './format.js';
 import {field, select, input, deletion, openDialog} from './dialog.js';
 import {openPlan} from './plan.js';
 
@@ -53,7 +53,7 @@ function change(quota, next) {
     request: (values, mode) => {
       const defaults = Object.keys(ENTITIES).filter(type => values[type] === '*');
       const given = Object.entries(values).filter(([name, text]) => text && !defaults.includes(name));
-      const limit = isFinite(values.limit) ? Number(values.limit) : parseUnits(values.limit, UNITS);
+      const limit = isFinite(values.limit) ? Number(values.limit) : values.limit;
       return patch({defaults, ...quota, ...Object.fromEntries(given), limit}, mode);
     },
     done: 'Set the quota',

@@ -137,7 +137,8 @@ async function showSettings(content, name, summary, {signal, fail}) {
     action: 'Change',
     content: [
       paragraph(setting.documentation),
-      field('Value', input('value', {value: setting.value, autofocus: true})),
+      field('Value', input('value', {value: setting.value, autofocus: true}),
+        /\.ms$/.test(setting.name) ? 'Milliseconds, or a time such as 12h or 7d' : /\.bytes$/.test(setting.name) ? 'Bytes, or a size such as 10GiB' : undefined),
       setting.source === 'topic' && checkbox('reset', 'Use the default instead'),
     ],
     request: ({value, reset}, mode) => patch({config: {[setting.name]: reset ? null : value}}, mode),

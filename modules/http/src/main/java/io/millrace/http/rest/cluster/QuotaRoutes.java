@@ -10,6 +10,7 @@ import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonFields;
+import io.millrace.model.Unit;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ public final class QuotaRoutes {
         var entity = new HashMap<String, @Nullable String>();
         List<String> defaults = List.of();
         var name = "";
-        Double limit = null;
+        String limit = null;
         boolean hasLimit = false;
         for (var field = json.nextField(); field != null; field = json.nextField()) {
             switch (field) {
@@ -63,7 +64,7 @@ public final class QuotaRoutes {
                 case "name" -> name = json.text();
                 case "limit" -> {
                     hasLimit = true;
-                    limit = json.isNull() ? null : readLimit(json);
+                    limit = json.isNull() ? null : json.scalar();
                 }
                 default -> throw json.unknownField();
             }
@@ -75,14 +76,21 @@ public final class QuotaRoutes {
         if (entity.isEmpty())
             throw json.invalid("the quota needs a user, a client id, an IP address or a topic prefix");
         if (name.isEmpty() || !hasLimit) throw json.invalid("name or limit is missing");
-        return new Quotas.Change(new Quotas.Entity(entity), Collections.singletonMap(name, limit));
+        var number = limit == null ? null : Double.valueOf(parseLimit(json, name, limit));
+        return new Quotas.Change(new Quotas.Entity(entity), Collections.singletonMap(name, number));
     }
 
-    private static double readLimit(JsonFields<Problem> json) throws Problem {
+    /// The limit of a quota of bytes may have a unit.
+    private static double parseLimit(JsonFields<Problem> json, String quota, String limit) throws Problem {
         try {
-            return Double.parseDouble(json.scalar());
+            return Double.parseDouble(limit);
         } catch (NumberFormatException _) {
-            throw json.invalid("limit is not a number");
+            if (!quota.contains("byte")) throw json.invalid("limit is not a number");
+        }
+        try {
+            return (double) (quota.equals(Quotas.DISK_BYTES) ? Unit.BYTES : Unit.BYTES_PER_SECOND).parse(limit);
+        } catch (IllegalArgumentException e) {
+            throw json.invalid("limit: '%s' %s".formatted(limit, e.getMessage()));
         }
     }
 }

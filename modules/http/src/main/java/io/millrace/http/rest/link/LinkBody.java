@@ -7,6 +7,7 @@ import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.json.Json;
 import io.millrace.json.JsonFields;
+import io.millrace.model.Unit;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
 import java.util.List;
@@ -70,12 +71,13 @@ final class LinkBody {
             case "schemas" -> draft.copiesSchemas = json.flag();
             case "acls" -> draft.copiesAcls = json.flag();
             case "start_ms" -> draft.startMs = json.isNull() ? LinkSpec.FROM_BEGINNING : json.number(Long.MAX_VALUE);
-            case "bytes_per_second" -> draft.bytesPerSecond = json.number(Long.MAX_VALUE);
+            case "bytes_per_second" ->
+                draft.bytesPerSecond = RequestJson.quantity(json, Unit.BYTES_PER_SECOND, 0, Long.MAX_VALUE);
             case "bridge" -> draft.bridge.putAll(settings(json));
             case "dry_run" -> isDryRun = json.flag();
             case "on" -> isOn = json.flag();
             case "repair" -> repair = repair(json);
-            case "timeout_ms" -> timeoutMs = json.number(1, Integer.MAX_VALUE);
+            case "timeout_ms" -> timeoutMs = RequestJson.millis(json, 1, Integer.MAX_VALUE);
             case "topic" -> topic = json.text();
             case "partition" -> partition = (int) json.number(Integer.MAX_VALUE);
             case "offset" -> offset = json.number(Long.MAX_VALUE);

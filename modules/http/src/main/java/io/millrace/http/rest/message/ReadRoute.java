@@ -77,7 +77,7 @@ public final class ReadRoute implements Route {
         var group = request.option("group_id");
         request.requireKnown(group.isPresent() ? PARAMETERS_WITH_GROUP : PARAMETERS_WITHOUT_GROUP);
         int max = (int) request.number("max", DEFAULT_MAX, 1, MAX_MAX);
-        long timeoutMs = request.number("timeout", group.isPresent() ? GROUP_TIMEOUT_MS : 0, 0, MAX_TIMEOUT_MS);
+        long timeoutMs = request.millis("timeout", group.isPresent() ? GROUP_TIMEOUT_MS : 0, MAX_TIMEOUT_MS);
         boolean isStream = request.header("Accept").toLowerCase(Locale.ROOT).contains(EventStream.CONTENT_TYPE);
         if (decoding(request) != null && isStream)
             throw Problem.invalid(

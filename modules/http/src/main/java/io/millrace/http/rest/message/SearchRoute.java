@@ -79,7 +79,7 @@ public final class SearchRoute implements Route {
                 time(request, "since", Long.MIN_VALUE),
                 time(request, "until", Long.MAX_VALUE),
                 field(request));
-        var timeout = Duration.ofMillis(request.number("timeout", 0, 0, MAX_TIMEOUT_MS));
+        var timeout = Duration.ofMillis(request.millis("timeout", 0, MAX_TIMEOUT_MS));
         var budget = ReadBudget.current();
         budget.skipTooLarge();
         budget.expect(ReadBudget.Use.COLLECT);

@@ -46,10 +46,10 @@ final class QueueBodies {
             switch (field) {
                 case "name", "topic", "order" -> texts.put(field, json.text());
                 case "num_partitions", "replication_factor" -> numbers.put(field, json.number(1, Short.MAX_VALUE));
-                case "retries", "backoff_ms", "max_backoff_ms", "lock_ms", "delay_ms" ->
-                    numbers.put(field, json.number(0, Long.MAX_VALUE));
-                case "ttl_ms", "keep_dead_ms" ->
-                    numbers.put(field, json.number(QueueSettings.UNLIMITED, Long.MAX_VALUE));
+                case "retries" -> numbers.put(field, json.number(Long.MAX_VALUE));
+                case "backoff_ms", "max_backoff_ms", "lock_ms", "delay_ms" ->
+                    numbers.put(field, RequestJson.millis(json, 0, Long.MAX_VALUE));
+                case "ttl_ms", "keep_dead_ms" -> numbers.put(field, limitMs(json));
                 case "priority" -> priority = json.flag();
                 default -> throw json.unknownField();
             }
@@ -70,6 +70,11 @@ final class QueueBodies {
                 toInt(numbers.get("num_partitions")),
                 toInt(numbers.get("replication_factor")),
                 settings);
+    }
+
+    private static long limitMs(JsonFields<Problem> json) throws Problem {
+        if (json.isText() && json.text().equalsIgnoreCase("forever")) return QueueSettings.UNLIMITED;
+        return RequestJson.millis(json, QueueSettings.UNLIMITED, Long.MAX_VALUE);
     }
 
     private static @Nullable Integer toInt(@Nullable Long number) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.sun.net.httpserver.Headers;
 import io.millrace.client.KafkaSession;
+import io.millrace.model.DurationText;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,6 +95,14 @@ public record RestRequest(
             // refused below
         }
         throw Problem.invalid("%s=%s is not a number from %d to %d".formatted(name, text, min, max), "");
+    }
+
+    /// A time after the `?`, in milliseconds from 0 to `max`. It may have a unit, as in `5s`.
+    public long millis(String name, long defaultValue, long max) throws Problem {
+        var text = query.get(name);
+        if (text == null) return defaultValue;
+        var time = DurationText.parse(text).filter(parsed -> parsed.toMillis() <= max);
+        return time.isPresent() ? time.get().toMillis() : number(name, defaultValue, 0, max);
     }
 
     /// `true` or `false` after the `?`.

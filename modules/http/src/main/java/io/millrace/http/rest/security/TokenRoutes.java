@@ -77,7 +77,7 @@ public final class TokenRoutes {
         long lifetimeMs = 0;
         for (var name = json.nextField(); name != null; name = json.nextField()) {
             if (!name.equals("lifetime_ms")) throw json.unknownField();
-            lifetimeMs = json.number(1, Long.MAX_VALUE);
+            lifetimeMs = RequestJson.millis(json, 1, Long.MAX_VALUE);
         }
         return lifetimeMs;
     }

@@ -114,7 +114,9 @@ public final class AcknowledgeRoute implements Route {
                 isBatch = name.equals("receipts");
                 receipts = isBatch ? json.texts(ShareRequest.MAX_MESSAGES) : List.of(json.text());
             } else if (!name.isEmpty() && name.equals(kind.timeField)) {
-                timeMs = kind == Kind.RENEW ? ShareRequest.lockMs(json) : (int) json.number(LeaseField.MAX_MS);
+                timeMs = kind == Kind.RENEW
+                        ? ShareRequest.lockMs(json)
+                        : (int) RequestJson.millis(json, 0, LeaseField.MAX_MS);
             } else if (name.equals("error") && (kind == Kind.RELEASE || kind == Kind.REJECT)) {
                 error = json.text();
             } else {

@@ -99,7 +99,7 @@ public final class ReceiveRoute implements Route {
             switch (name) {
                 case "topics" -> topics = Set.copyOf(json.texts(MAX_TOPICS));
                 case "max" -> max = (int) json.number(1, ShareRequest.MAX_MESSAGES);
-                case "wait_ms" -> waitMs = json.number(MAX_WAIT_MS);
+                case "wait_ms" -> waitMs = RequestJson.millis(json, 0, MAX_WAIT_MS);
                 case "lock_ms" -> lockMs = ShareRequest.lockMs(json);
                 case "decode" -> isDecoded = json.flag();
                 default -> throw json.unknownField();

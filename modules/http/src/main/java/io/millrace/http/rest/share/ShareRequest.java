@@ -1,6 +1,7 @@
 package io.millrace.http.rest.share;
 
 import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.json.JsonFields;
 import io.millrace.wire.LeaseField;
@@ -32,6 +33,6 @@ final class ShareRequest {
 
     /// The value of the field `lock_ms`.
     static int lockMs(JsonFields<Problem> json) throws Problem {
-        return (int) json.number(1, LeaseField.MAX_MS);
+        return (int) RequestJson.millis(json, 1, LeaseField.MAX_MS);
     }
 }

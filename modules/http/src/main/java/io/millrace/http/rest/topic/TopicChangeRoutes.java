@@ -29,10 +29,11 @@ public final class TopicChangeRoutes {
     /// `POST topics`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var topic = TopicBodies.parseNew(request.body().array());
+        var plan = CreateTopics.plan(topic);
         return DryRun.run(
                 request,
-                Plan.of(new CreateTopics(topic)),
-                _ -> changed(request.kafka(), topic.name(), List.of(), 201)
+                plan,
+                _ -> changed(request.kafka(), topic.name(), plan.warnings(), 201)
                         .with("Location", RouteTable.PATH + "topics/" + topic.name()));
     }
 
@@ -40,7 +41,7 @@ public final class TopicChangeRoutes {
     public static RestResponse change(RestRequest request) throws Problem, IOException, InterruptedException {
         var change = TopicBodies.parseChange(
                 request.parameter("topic"), request.body().array());
-        var topic = change.topic();
+        var topic = change.topic().withPlainNumbers();
         var plan = TopicChange.plan(request.kafka(), topic, change.keepsOrder());
         return DryRun.run(request, plan, _ -> changed(request.kafka(), topic.name(), plan.warnings(), 200));
     }
