@@ -337,6 +337,11 @@
               <outputDirectory>${project.build.directory}/spring-kafka</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>4.2.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>4.2.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-kafka</artifactId><version>4.2.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-persistence</artifactId><version>4.2.0</version></artifactItem>
+                <artifactItem><groupId>org.springframework.boot</groupId><artifactId>spring-boot-transaction</artifactId><version>4.2.0</version></artifactItem>
                 <artifactItem><groupId>org.springframework</groupId><artifactId>spring-aop</artifactId><version>7.1.0</version></artifactItem>
                 <artifactItem><groupId>org.springframework</groupId><artifactId>spring-beans</artifactId><version>7.1.0</version></artifactItem>
                 <artifactItem><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>7.1.0</version></artifactItem>

@@ -40,7 +40,7 @@ class ApplyScenario {
 
     @BeforeEach
     void writeFiles() throws IOException {
-        owned = Files.readString(Path.of("../../docs/reference/changes.md"))
+        owned = Files.readString(Path.of("../../docs/reference/cluster-files.md"))
                 .split("```yaml\n", 2)[1]
                 .split("```", 2)[0];
         manual = owned.replace("owner: shop\n", "");
@@ -137,7 +137,7 @@ class ApplyScenario {
         for (var file : List.of(shop, exported, nothing, nothing + "owner: billing"))
             assertEquals(UNCHANGED, apply(file, "--prune").exits(0).lines());
 
-        var shorter = shop.replace("retention.ms: 604800000", "segment.bytes: 50000000");
+        var shorter = shop.replace("retention.ms: 7d", "segment.bytes: 50000000");
         apply(shorter).exits(0);
         assertEquals(
                 List.of("would change topic orders: reset retention.ms"),

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.TestFactory;
 class QueuesPageScenario {
 
     private static final Path HOME = Millrace.launcher().resolve("../..").normalize();
-    private static final Path PAGE = Path.of("..", "..", "docs", "develop", "queues.md");
+    private static final String PAGE = "develop/queues.md";
     private static final String WORKER = "Worker.java";
     private static final String PYTHON = "python3 ";
 
@@ -67,10 +66,10 @@ class QueuesPageScenario {
     /// before.
     @TestFactory
     Stream<DynamicTest> theExamplesDoWhatThePageShows() throws IOException {
-        var page = Files.readString(PAGE);
+        var page = ManualPage.read(PAGE);
         var worker = DIRECTORY.resolve(WORKER);
-        Files.writeString(worker, atBroker(blocks(page, "java").getFirst()));
-        return blocks(page, "console").stream().map(example -> {
+        Files.writeString(worker, atBroker(page.blocks("java").getFirst()));
+        return page.blocks("console").stream().map(example -> {
             var commands = commands(atBroker(example));
             return DynamicTest.dynamicTest(commands.getFirst().text(), () -> run(commands, worker));
         });
@@ -96,7 +95,7 @@ class QueuesPageScenario {
     @Test
     @Tag("nightly")
     void theJavaWorkerRunsEachOfManySlowJobsOnce() throws IOException {
-        var source = atBroker(blocks(Files.readString(PAGE), "java").getFirst())
+        var source = atBroker(ManualPage.read(PAGE).blocks("java").getFirst())
                 .replace("process(String job) {", "process(String job) { LockSupport.parkNanos(1_000_000_000);");
         var file = Files.writeString(DIRECTORY.resolve("Slow" + WORKER), source);
         var jobs = IntStream.range(0, 40).mapToObj(i -> "job" + i).toList();
@@ -109,14 +108,6 @@ class QueuesPageScenario {
             assertEquals(jobs.size(), worker.lines().size(), worker::transcript);
         }
         runOnce(new Command("bin/millrace topic delete dlq.slow --yes", List.of()));
-    }
-
-    private static List<String> blocks(String page, String language) {
-        return Pattern.compile("^```" + language + "\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL)
-                .matcher(page)
-                .results()
-                .map(block -> block.group(1))
-                .toList();
     }
 
     private static String atBroker(String example) {
