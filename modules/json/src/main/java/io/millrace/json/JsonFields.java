@@ -133,10 +133,15 @@ public final class JsonFields<E extends Exception> {
 
     /// A whole number in a range.
     public long number(long min, long max) throws E {
-        boolean isWhole = parser.currentToken() == JsonToken.VALUE_NUMBER_INT
-                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
-        if (isWhole && parser.getLongValue() >= min && parser.getLongValue() <= max) return parser.getLongValue();
+        if (isWholeNumber() && parser.getLongValue() >= min && parser.getLongValue() <= max)
+            return parser.getLongValue();
         throw invalid("%s is not a whole number from %d to %d".formatted(name(), min, max));
+    }
+
+    /// Whether the value of the field is a number that a `long` holds.
+    public boolean isWholeNumber() {
+        return parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
     }
 
     /// Whether the value of the field is a string.

@@ -108,11 +108,15 @@ class UnitsScenario {
     }
 
     @Test
-    void theTimeToLiveOfAQueueIsConvertedOrRefused() {
+    void theTimeToLiveOfAQueueIsATimeOrForever() {
         http(201, "POST", "queues", "{'name': '@', 'ttl_ms': '2h', 'keep_dead_ms': 'forever'}");
         assertEquals("7200000", setting("delivery.ttl.ms"));
-        for (var invalid : List.of("'soon'", "1.5", "true"))
-            http(400, "PATCH", "queues/@", "{'ttl_ms': %s}".formatted(invalid));
+        for (var noTime : List.of("'never'", "''", "false")) {
+            http(200, "PATCH", "queues/@", "{'ttl_ms': '3000'}");
+            assertEquals("3000", setting("delivery.ttl.ms"));
+            http(200, "PATCH", "queues/@", "{'ttl_ms': %s}".formatted(noTime));
+            assertEquals("-1", setting("delivery.ttl.ms"));
+        }
     }
 
     @Test

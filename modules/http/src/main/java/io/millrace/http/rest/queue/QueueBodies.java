@@ -6,6 +6,7 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.json.JsonFields;
 import io.millrace.json.JsonOutput;
+import io.millrace.model.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Set;
@@ -72,9 +73,15 @@ final class QueueBodies {
                 settings);
     }
 
+    /// Every value that is no time means "forever", which deletes nothing. Released programs rely on that.
     private static long limitMs(JsonFields<Problem> json) throws Problem {
-        if (json.isText() && json.text().equalsIgnoreCase("forever")) return QueueSettings.UNLIMITED;
-        return RequestJson.millis(json, QueueSettings.UNLIMITED, Long.MAX_VALUE);
+        boolean isTime =
+                json.isWholeNumber() || (json.isText() && isTime(json.text().strip()));
+        return isTime ? RequestJson.millis(json, QueueSettings.UNLIMITED, Long.MAX_VALUE) : QueueSettings.UNLIMITED;
+    }
+
+    private static boolean isTime(String text) {
+        return text.matches("\\d{1,18}") || DurationText.parse(text).isPresent();
     }
 
     private static @Nullable Integer toInt(@Nullable Long number) {
