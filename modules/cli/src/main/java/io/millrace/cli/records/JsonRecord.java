@@ -1,6 +1,7 @@
 package io.millrace.cli.records;
 
 import io.millrace.json.JsonStreams;
+import io.millrace.model.TimeText;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -115,10 +116,10 @@ final class JsonRecord {
     private static @Nullable Long readTime(JsonParser json) {
         if (json.currentToken() != JsonToken.VALUE_STRING) return longOrNull(json);
         try {
-            return Instant.parse(json.getString()).toEpochMilli();
+            return Instant.parse(TimeText.toIso(json.getString())).toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException e) {
             throw new IllegalArgumentException(
-                    "\"timestamp\" is not a whole number, nor a time such as 2026-12-24T18:00:00Z", e);
+                    "\"timestamp\" is not a whole number, nor a time such as 2026-12-24T18:00:00Z, with its zone", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.client.offset;
 
 import io.millrace.model.DurationText;
+import io.millrace.model.TimeText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 /// | `end-10`, `-10` | ten offsets before the end of each partition |
 /// | `-1h`, `-1h30m` | the first record of the last hour |
 /// | `2026-11-21T08:00:00Z`, `2026-11-21T08:00`, `2026-11-21` | the first record since then; UTC without a zone |
+/// | `2026-11-21 08:00 +0100` | the same, in the other spellings of [TimeText] |
 /// | `@1795248000000` | the same, in milliseconds since 1970 |
 public sealed interface TopicPosition {
 
@@ -71,7 +73,7 @@ public sealed interface TopicPosition {
             return Optional.of(
                     ago.isPresent()
                             ? Math.max(0, nowMs - ago.get().toMillis())
-                            : instant(text).toEpochMilli());
+                            : instant(TimeText.toIso(text)).toEpochMilli());
         } catch (DateTimeException | ArithmeticException _) {
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.millrace.model.record;
 
 import io.millrace.model.DurationText;
+import io.millrace.model.TimeText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -130,7 +131,7 @@ public sealed interface DueTime {
         boolean isNumber = !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
         if (isNumber) return text.length() > 15 ? null : Long.parseLong(text);
         try {
-            return OffsetDateTime.parse(text).toInstant().toEpochMilli();
+            return OffsetDateTime.parse(TimeText.toIso(text)).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException _) {
             return null; // the caller says what is wrong
         }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.client.produce.NewMessage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.json.JsonStreams;
+import io.millrace.model.TimeText;
 import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -341,7 +342,8 @@ final class MessageParser {
         var text = token.isScalarValue() ? parser.getString() : "";
         if (token == JsonToken.VALUE_NUMBER_INT && text.matches("[0-9]{1,18}")) return Long.valueOf(text);
         try {
-            if (token == JsonToken.VALUE_STRING) return Instant.parse(text).toEpochMilli();
+            if (token == JsonToken.VALUE_STRING)
+                return Instant.parse(TimeText.toIso(text)).toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException _) {
             // refused below
         }

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.route;
 
+import io.millrace.model.TimeText;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public final class RequestTime {
     public static Optional<Long> parse(String text) {
         if (MILLISECONDS.matcher(text).matches()) return Optional.of(Long.parseLong(text));
         try {
-            return Optional.of(Math.max(0, Instant.parse(text).toEpochMilli()));
+            return Optional.of(Math.max(0, Instant.parse(TimeText.toIso(text)).toEpochMilli()));
         } catch (DateTimeParseException | ArithmeticException _) {
             return Optional.empty();
         }
