@@ -27,6 +27,7 @@ public final class ConnectionOptions {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final int LISTENER_CHECK_TIMEOUT_MS = 1_000;
+    private static final Pattern PROTOCOL = Pattern.compile("^(?!https?:)[\\w.-]+://");
     private static final Pattern USER_IN_LOGIN = Pattern.compile("\\busername=\"([^\"]+)\"");
 
     @Option(
@@ -147,7 +148,7 @@ public final class ConnectionOptions {
         properties.put("enable.metrics.push", "false");
         // Kafka's default validator delegates to this class, but cannot be loaded without the library jose4j
         properties.put(SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS, ClientJwtValidator.class.getName());
-        properties.putAll(readCommandConfig(context));
+        ClientSettings.override(properties, readCommandConfig(context));
 
         var addresses = parseAddresses(bootstrapAddresses(context));
         properties.put("bootstrap.servers", String.join(",", addresses));
@@ -155,11 +156,12 @@ public final class ConnectionOptions {
         return properties;
     }
 
-    /// Parses addresses that are separated by commas into HOST:PORT each; a missing port is 9092.
+    /// Parses addresses that are separated by commas into HOST:PORT each; a missing port is 9092. As in Kafka, a
+    /// prefix such as `SASL_SSL://` has no meaning.
     public static List<String> parseAddresses(String text) throws CommandException {
         var addresses = new ArrayList<String>();
         for (var part : text.split(",", -1)) {
-            var address = part.strip();
+            var address = PROTOCOL.matcher(part.strip()).replaceFirst("");
             if (address.isEmpty()) continue;
             addresses.add(hasPort(address) ? address : address + ":" + DEFAULT_PORT);
         }
@@ -229,7 +231,9 @@ public final class ConnectionOptions {
         if (commandConfig == null && bootstrap == null && !defaultFile.isEmpty()) commandConfig = Path.of(defaultFile);
         if (commandConfig == null) return Map.of();
         var properties = ClientSettingsFile.read(commandConfig);
-        configuredBootstrap = properties.get("bootstrap.servers");
+        configuredBootstrap = properties.containsKey("bootstrap.servers")
+                ? ClientSettings.resolve(properties, "bootstrap.servers")
+                : null;
 
         usesKerberos = properties.containsKey("sasl.kerberos.service.name");
         user = userIn(properties.getOrDefault("sasl.jaas.config", "")).orElse(null);

@@ -1,6 +1,7 @@
 package io.millrace.cli.rabbitmq;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ClientSettings;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DurationFormat;
@@ -122,7 +123,7 @@ final class RabbitCompare extends AdminCommand {
     private KafkaConsumer<byte[], byte[]> openConsumer() throws CommandException {
         prepareCodecs();
         var properties = connectionOptions.properties(context());
-        properties.remove("group.id");
+        ClientSettings.fitToConsumer(properties);
         properties.putAll(Map.of(
                 "enable.auto.commit", "false",
                 "auto.offset.reset", "earliest",

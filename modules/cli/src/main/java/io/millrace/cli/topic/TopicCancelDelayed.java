@@ -3,6 +3,7 @@ package io.millrace.cli.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ClientSettings;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
@@ -75,9 +76,7 @@ final class TopicCancelDelayed extends AdminCommand {
         DelayOptions.requireDelays(kafka(), name, this::note);
         var bytes = keySchema == null ? keyBytes() : encodeKey(keySchema);
         var properties = connectionOptions.properties(context());
-        int timeoutMs = Math.toIntExact(connectionOptions.timeout().toMillis());
-        properties.putIfAbsent("max.block.ms", timeoutMs);
-        properties.putIfAbsent("delivery.timeout.ms", timeoutMs + 100);
+        ClientSettings.fitToProducer(properties, connectionOptions.timeout());
         try (var producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
             var results = new ArrayList<Future<RecordMetadata>>();
             for (var partition : chosen) {
