@@ -37,7 +37,7 @@ public record CommandContext(
         var err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         return new CommandContext(
                 new FileInputStream(FileDescriptor.in),
-                new StandardOutput(new FileOutputStream(FileDescriptor.out)),
+                StandardOutput.ofProcess(),
                 err,
                 System.getenv(),
                 System.getProperty("millrace.command", PROGRAM),

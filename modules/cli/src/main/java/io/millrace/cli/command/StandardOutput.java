@@ -1,9 +1,13 @@
 package io.millrace.cli.command;
 
 import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /// Standard output: buffered, UTF-8, and failing when it cannot be written.
 ///
@@ -21,10 +25,39 @@ public final class StandardOutput {
 
     private static final int BUFFER_BYTES = 1 << 16;
 
+    /// `S_IFMT` and `S_IFIFO` in the mode of a file.
+    private static final int FILE_TYPE_BITS = 0xf000;
+
+    private static final int FIFO = 0x1000;
+
     private final OutputStream stream;
+    private final boolean isPipe;
 
     public StandardOutput(OutputStream raw) {
+        this(raw, false);
+    }
+
+    private StandardOutput(OutputStream raw, boolean isPipe) {
         stream = new BufferedOutputStream(raw, BUFFER_BYTES);
+        this.isPipe = isPipe;
+    }
+
+    /// The standard output of this process.
+    static StandardOutput ofProcess() {
+        return new StandardOutput(new FileOutputStream(FileDescriptor.out), isPipe(Path.of("/dev/stdout")));
+    }
+
+    /// Whether another program reads the output. It may end without using all that was written.
+    public boolean isPipe() {
+        return isPipe;
+    }
+
+    private static boolean isPipe(Path file) {
+        try {
+            return ((Integer) Files.getAttribute(file, "unix:mode") & FILE_TYPE_BITS) == FIFO;
+        } catch (IOException | UnsupportedOperationException _) {
+            return false; // the system does not tell
+        }
     }
 
     public void println(String text) {

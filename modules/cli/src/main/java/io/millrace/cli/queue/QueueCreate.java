@@ -95,7 +95,9 @@ final class QueueCreate extends QueueCommand {
     private void printUsage(String source) {
         out().println("");
         if (topic == null) printCommand("send:     millrace produce %s 'a job'".formatted(source));
-        printCommand("receive:  millrace consume %s --share-group %s".formatted(source, name));
+        printCommand("look:     millrace consume %s --max 10".formatted(source));
+        printCommand(
+                "work:     millrace consume %s --share-group %s --follow --exec 'cat; echo'".formatted(source, name));
         var body = source.equals(name) ? "{}" : "{\"topics\": [\"%s\"]}".formatted(source);
         out().println("          or over HTTP: POST /api/v1/share-groups/%s/receive with %s".formatted(name, body));
     }

@@ -1,6 +1,7 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClientSettings;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
@@ -56,11 +57,14 @@ import picocli.CommandLine.Parameters;
                     + " @MILLIS.",
             "Without --from it starts at the earliest record, with --follow at the latest.",
             "With --group it continues from the committed offsets; --from applies only to partitions without one.",
-            "With --share-group it prints what the group delivers, and accepts it.",
+            "With --share-group it prints what the group delivers, and accepts it, even if a pipe does not use it.",
+            "--exec accepts a job if the command ends with exit code 0, and else releases it for a retry. The command",
+            "gets the exact value, or what --json or --format prints, and MILLRACE_JOB_KEY, _HEADERS, _OFFSET and more.",
             "Template: %%t topic, %%p partition, %%o offset, %%k key, %%v value, %%h headers, %%T timestamp in ms,",
             "%%D timestamp as a date, %%%% a percent sign; \\n \\t \\r \\0 \\\\ are read as usual.",
             "Examples: millrace consume orders --from -10",
             "          millrace consume orders -f --format '%%D %%k: %%v'",
+            "          millrace consume jobs --share-group jobs --follow --exec ./resize.sh",
             "JSON, one object per line: {\"topic\",\"partition\",\"offset\",\"timestamp\",\"key\",\"value\",",
             "  \"headers\":[{\"key\",\"value\"}]}; keyBase64 and valueBase64 for bytes that are no text."
         })
@@ -99,6 +103,12 @@ public final class Consume extends CliCommand {
             paramLabel = "NAME",
             description = "Read as a member of this share group, and accept each record when it is printed.")
     private @Nullable String shareGroup;
+
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description = "With --share-group: give each record to this shell command on standard input.")
+    private @Nullable String exec;
 
     @Option(
             names = {"-f", "--follow"},
@@ -170,6 +180,7 @@ public final class Consume extends CliCommand {
         validate(begin);
         if (shareGroup != null) return consumeShared(shareGroup, printer);
         var properties = connectionOptions.properties(context());
+        ClientSettings.fitToConsumer(properties);
         properties.putIfAbsent("allow.auto.create.topics", "false");
         properties.put("isolation.level", isolation == null ? READ_COMMITTED : isolation);
         properties.put("enable.auto.commit", "false");
@@ -191,6 +202,7 @@ public final class Consume extends CliCommand {
             if (decoder != null) loop.decodeWith(decoder);
             if (field != null) loop.select(FieldFilter.parse(field).orElseThrow());
             var chosen = selectedPartitions(consumer);
+            if (group != null) warnOfPipe("commits", "to look without committing, leave out --group");
             if (admin != null) {
                 var identity = new TopicIdentity(ClusterAdmin.kafka(admin), topic);
                 loop.restartWhen(identity::hasChanged);
@@ -220,10 +232,11 @@ public final class Consume extends CliCommand {
     /// members.
     private int consumeShared(String name, RecordPrinter printer) throws Exception {
         var properties = connectionOptions.properties(context());
+        ClientSettings.fitToShareConsumer(properties);
         properties.put("group.id", name);
         properties.put("share.acknowledgement.mode", "explicit");
-        if (max < MAX_RECORDS_PER_POLL) {
-            properties.put("max.poll.records", (int) max);
+        if (exec != null || max < MAX_RECORDS_PER_POLL) {
+            properties.put("max.poll.records", exec == null ? (int) max : 1);
             properties.put("share.acquire.mode", "record_limit");
         }
         try (var admin = connectionOptions.admin(context())) {
@@ -236,14 +249,31 @@ public final class Consume extends CliCommand {
                     consumer;
                     var decoder = createDecoder(printer.format())) {
                 var earlier = EarlierRecords.of(kafka, name, topic, partitions, this::noteWithCommand);
-                var loop = new ShareConsumeLoop(consumer, printer, max, stop, decoder, this::note);
+                var member = new ShareMember(consumer, stop);
+                var loop = new ShareConsumeLoop(member, printer, max, decoder, this::note);
+                var worker = exec == null ? null : new JobWorker(member, new JobProgram(exec, printer), this::note);
+                if (worker != null) loop.runWith(worker);
+                else
+                    warnOfPipe(
+                            "accepts",
+                            "to accept only finished jobs, use --exec COMMAND; to look without taking, leave out --share-group");
                 if (follow) loop.follow(topic, earlier);
                 else loop.printAll(kafka, name, partitions, connectionOptions.timeout(), earlier);
+                if (worker != null) note(worker.summary());
+                if (stop.isRequested()) return ExitCode.INTERRUPTED;
+                return worker != null && worker.hasFailures() ? ExitCode.FAILED : ExitCode.OK;
             } catch (GroupIdNotFoundException e) {
                 throw explainGroupType(e);
             }
-            return stop.isRequested() ? ExitCode.INTERRUPTED : ExitCode.OK;
         }
+    }
+
+    /// A write to a pipe succeeds long before its reader has used the bytes, and `head` never uses them.
+    private void warnOfPipe(String verb, String alternatives) {
+        if (!out().isPipe() || max != Long.MAX_VALUE) return;
+        note("warning: this %s every record that it writes to the pipe, even if the reader ends early, as head does"
+                .formatted(verb));
+        note("  to take only some, use --max N; " + alternatives);
     }
 
     /// Kafka's errors do not say that another option reads with this group.
@@ -336,6 +366,11 @@ public final class Consume extends CliCommand {
             throw CommandException.usage("--field takes PATH=VALUE, such as customer.city=Oslo");
         if (field != null && (group != null || shareGroup != null))
             throw CommandException.usage("--field cannot be used with a group, which would lose the other records");
+        if (exec != null && exec.isBlank()) throw CommandException.usage("--exec is empty");
+        if (exec != null && shareGroup == null)
+            throw CommandException.usage(
+                    "--exec needs --share-group, which can retry a single record",
+                    "for a queue: millrace consume %s --share-group %s --exec COMMAND".formatted(topic, topic));
         if (shareGroup != null) validateShared(shareGroup);
         if (group == null) return;
         if (group.isBlank()) throw CommandException.usage("--group is empty");

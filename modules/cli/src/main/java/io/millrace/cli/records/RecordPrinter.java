@@ -42,6 +42,16 @@ public record RecordPrinter(
         }
     }
 
+    /// Whether it prints the bytes of each value, and nothing else but the delimiter.
+    boolean printsOnlyValues() {
+        return format.equals(new Format.Plain(Codec.TEXT)) && !timestamps && !headers && !keys;
+    }
+
+    /// The same format for another output.
+    RecordPrinter to(StandardOutput other) {
+        return new RecordPrinter(format, timestamps, headers, keys, delimiter, other);
+    }
+
     static void printBytes(byte @Nullable [] bytes, Codec codec, StandardOutput out) {
         out.write(bytes == null ? NULL : codec.encode(bytes));
     }

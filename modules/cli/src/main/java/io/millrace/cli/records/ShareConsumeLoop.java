@@ -3,16 +3,13 @@ package io.millrace.cli.records;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupOffsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
 /// The poll loop of `consume --share-group`: prints what the group delivers until the maximum is reached, the user
@@ -21,38 +18,43 @@ import org.jspecify.annotations.Nullable;
 /// **A record is accepted only after it is printed and flushed.** After a crash it is delivered again.
 final class ShareConsumeLoop {
 
-    private static final Duration POLL_TIMEOUT = Duration.ofMillis(250);
-
     /// If a new group has got no record after this time, the user is told how it gets the earlier ones.
     private static final long EXPLANATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
 
     private final ShareConsumer<byte[], byte[]> consumer;
     private final RecordPrinter printer;
     private final long maxRecords;
-    private final StopRequest stopRequest;
+    private final ShareMember member;
 
     /// Null if records are printed as they are.
     private final @Nullable RecordDecoding decoder;
 
     private final Consumer<String> notes;
+
+    /// Null if records are printed.
+    private @Nullable JobWorker worker;
+
     private long printed;
 
-    /// @param consumer   acknowledges explicitly
     /// @param maxRecords the maximum number of records to print
     /// @param notes      receives messages for the user
     ShareConsumeLoop(
-            ShareConsumer<byte[], byte[]> consumer,
+            ShareMember member,
             RecordPrinter printer,
             long maxRecords,
-            StopRequest stopRequest,
             @Nullable RecordDecoding decoder,
             Consumer<String> notes) {
-        this.consumer = consumer;
+        this.consumer = member.consumer();
         this.printer = printer;
         this.maxRecords = maxRecords;
-        this.stopRequest = stopRequest;
+        this.member = member;
         this.decoder = decoder;
         this.notes = notes;
+    }
+
+    /// Gives the records to a worker instead of printing them.
+    void runWith(JobWorker jobs) {
+        worker = jobs;
     }
 
     /// Prints until interrupted.
@@ -97,37 +99,33 @@ final class ShareConsumeLoop {
     }
 
     private boolean shouldContinue() {
-        return printed < maxRecords && !stopRequest.isRequested();
+        return printed < maxRecords && !member.stopRequest().isRequested();
     }
 
     /// Returns whether there was anything.
-    private boolean printNext() {
-        var records = poll();
+    private boolean printNext() throws Exception {
+        var records = member.poll();
+        if (records.isEmpty()) return false;
+        if (worker == null) print(records);
+        else runFirst(worker, records);
+        return true;
+    }
+
+    private void print(List<ConsumerRecord<byte[], byte[]>> records) {
         int count = (int) Math.min(records.size(), maxRecords - printed);
         for (var record : records.subList(0, count)) printer.print(decoder == null ? record : decoder.decode(record));
         printer.out().flush();
         printed += count;
         for (int i = 0; i < records.size(); i++)
             consumer.acknowledge(records.get(i), i < count ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
-        if (!records.isEmpty()) stopRequest.commit(this::commit);
-        return !records.isEmpty();
-    }
-
-    private List<ConsumerRecord<byte[], byte[]>> poll() {
-        try {
-            var records = new ArrayList<ConsumerRecord<byte[], byte[]>>();
-            consumer.poll(POLL_TIMEOUT).forEach(records::add);
-            return records;
-        } catch (WakeupException e) {
-            if (!stopRequest.isRequested()) throw e;
-            return List.of();
-        }
-    }
-
-    private void commit() {
-        consumer.commitSync().values().stream()
-                .flatMap(Optional::stream)
-                .findFirst()
+        member.commit()
                 .ifPresent(failure -> notes.accept("some records may be delivered again: " + failure.getMessage()));
+    }
+
+    /// The member asks for one record at a time. If a broker delivers more, their locks would expire.
+    private void runFirst(JobWorker jobs, List<ConsumerRecord<byte[], byte[]>> records) throws Exception {
+        for (var record : records.subList(1, records.size())) consumer.acknowledge(record, AcknowledgeType.RELEASE);
+        var job = records.getFirst();
+        if (jobs.run(decoder == null ? job : decoder.decode(job))) printed++;
     }
 }
