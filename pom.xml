@@ -64,6 +64,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <tinylog.version>2.7.0</tinylog.version>
     <picocli.version>4.7.7</picocli.version>
+    <fastcsv.version>4.1.0</fastcsv.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <prometheus.version>1.4.3</prometheus.version>
     <jetty.version>12.1.15</jetty.version>
@@ -151,6 +152,7 @@
       <dependency><groupId>org.tinylog</groupId><artifactId>slf4j-tinylog</artifactId><version>${tinylog.version}</version></dependency>
       <dependency><groupId>org.tinylog</groupId><artifactId>tinylog-impl</artifactId><version>${tinylog.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>org.eclipse.jetty.http2</groupId><artifactId>jetty-http2-server</artifactId><version>${jetty.version}</version></dependency>

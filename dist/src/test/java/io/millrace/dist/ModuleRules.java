@@ -241,6 +241,7 @@ final class ModuleRules {
             Map.entry("com/azure/", Set.of("store/azure")),
             Map.entry("com/microsoft/aad/", Set.of("store/azure")),
             Map.entry("reactor/", Set.of("store/azure")),
+            Map.entry("de/siegmar/fastcsv/", Set.of("cli/csv")),
             Map.entry("org/snakeyaml/", Set.of("cli/apply")),
             Map.entry("picocli/", Set.of("cli")),
             Map.entry("org/apache/commons/compress/", Set.of("dist/packaging")),

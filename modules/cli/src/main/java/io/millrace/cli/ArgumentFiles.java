@@ -22,7 +22,8 @@ final class ArgumentFiles {
     static Optional<String> findUnreadable(List<String> arguments) {
         for (var argument : arguments)
             if (argument.startsWith("@") && hasOtherEncoding(argument.substring(1)))
-                return Optional.of(argument + ": save this file of arguments as UTF-8 without a byte-order mark");
+                return Optional.of(argument + ": save this file of arguments as UTF-8 without a byte-order mark"
+                        + (arguments.getFirst().equals("produce") ? "; to send it as a record, use --file" : ""));
         return Optional.empty();
     }
 

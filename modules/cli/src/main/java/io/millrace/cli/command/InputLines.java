@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ public final class InputLines {
     private LineEnd lineEnd;
     private boolean isAfterCr;
     private long count;
+    private Consumer<byte[]> firstLineListener = _ -> {};
 
     private InputLines(BufferedInputStream in, LineEnd lineEnd) {
         this.in = in;
@@ -64,6 +66,12 @@ public final class InputLines {
         return new InputLines(new BufferedInputStream(input, BUFFER_BYTES), LineEnd.LF);
     }
 
+    /// Shows the first line to the listener when it is read.
+    public InputLines onFirstLine(Consumer<byte[]> listener) {
+        firstLineListener = listener;
+        return this;
+    }
+
     /// The next line without its end; null at the end of the input.
     ///
     /// @throws CommandException if it has more than `maxBytes`
@@ -79,6 +87,7 @@ public final class InputLines {
             line.write(next);
         }
         isAfterCr = next == '\r';
+        if (count == 1) firstLineListener.accept(line.toByteArray());
         return withoutCr(line.toByteArray());
     }
 

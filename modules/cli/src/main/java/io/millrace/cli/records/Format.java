@@ -32,7 +32,8 @@ sealed interface Format {
                         "unknown format '" + text + "'",
                         SpellingSuggestion.suggestWord(text, NAMES)
                                 .map(near -> "did you mean: " + near)
-                                .orElse("formats: " + String.join(", ", NAMES) + ", or a template with %v"));
+                                .orElse("formats: " + String.join(", ", NAMES)
+                                        + "; for produce also csv; for consume also a template with %v"));
         };
     }
 }

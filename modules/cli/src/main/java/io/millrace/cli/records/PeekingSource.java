@@ -11,7 +11,7 @@ final class PeekingSource implements RecordSource {
     /// Called when the first record is needed, because opening standard input waits for its first bytes.
     @FunctionalInterface
     interface Opener {
-        RecordSource open() throws IOException;
+        RecordSource open() throws CommandException, IOException;
     }
 
     private final Opener opener;

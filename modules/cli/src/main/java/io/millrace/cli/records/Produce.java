@@ -1,6 +1,7 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClientSettings;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
@@ -9,21 +10,26 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InputLines;
 import io.millrace.cli.command.InterruptHandler;
 import io.millrace.cli.command.MissingRights;
+import io.millrace.cli.csv.CsvOptions;
+import io.millrace.cli.csv.CsvTable;
 import io.millrace.cli.query.TopicCheck;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaEncoder;
 import io.millrace.client.cluster.NodeStatus;
+import io.millrace.config.SpellingSuggestion;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
@@ -32,8 +38,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// `millrace produce TOPIC [VALUE...]`: sends records from arguments, files or standard input.
 @Command(
@@ -46,10 +54,12 @@ import picocli.CommandLine.Parameters;
             "          millrace produce orders '{\"id\":7}' --schema orders-value",
             "          millrace produce reminders 'pay order 7' --delay 30m",
             "          millrace consume a --json | millrace produce b --format json",
+            "          millrace produce customers --format csv --key-column id < customers.csv",
             "JSON input, as lines or an array: {\"key\",\"value\",\"headers\",\"partition\",\"timestamp\"}; only value"
                     + " is",
             "required, null is a tombstone, keyBase64 and valueBase64 take bytes. Text is sent byte for byte;",
             "--text-file reads it as a file from Windows: without a byte-order mark and CR, and UTF-16 as UTF-8.",
+            "CSV: each row becomes a JSON object of strings, named by the header. All rows are checked first.",
             "It stops at the first record that cannot be sent, with exit code 1, unless --keep-going is given.",
             "--verbose --json: {\"topic\",\"partition\",\"offset\",\"timestamp\"} per record."
         })
@@ -70,7 +80,7 @@ public final class Produce extends CliCommand {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Send a file's contents as one value. May be repeated.")
+            description = "Send a file's contents as one value, or its rows with --format csv. May be repeated.")
     private List<Path> files = new ArrayList<>();
 
     @Option(names = "--key", paramLabel = "KEY", description = "Key of all records that have none of their own.")
@@ -88,8 +98,11 @@ public final class Produce extends CliCommand {
     @Mixin
     private final DelayOptions delays = new DelayOptions();
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "text (default), json, hex or base64.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "text (default), json, csv, hex or base64.")
     private String format = "text";
+
+    @Mixin
+    private final CsvOptions csv = new CsvOptions();
 
     @Option(names = "--text-file", description = "Standard input is a text file of any system, not lines of bytes.")
     private boolean isTextFile;
@@ -140,6 +153,12 @@ public final class Produce extends CliCommand {
     @Option(names = "--json", description = "Print the summary as JSON; with --verbose, one object per record.")
     private boolean json;
 
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    /// Empty until the input of `--format csv` has been read.
+    private final List<CsvTable> tables = new ArrayList<>();
+
     @Override
     public int run() throws Exception {
         prepareCodecs();
@@ -148,28 +167,26 @@ public final class Produce extends CliCommand {
         if (schema != null) parser.encodeValuesWith(createEncoder(schema)::encode);
         if (keySchema != null) parser.encodeKeysWith(createEncoder(keySchema)::encode);
         var input = new PeekingSource(() -> openSource(parser));
-        checkBeforeCreatingTopic(input);
+        InputHints.ofValues(topic, values, typedArguments()).ifPresent(this::warn);
+        var creation = checkBeforeCreatingTopic(input);
         var properties = connectionOptions.properties(context());
         // Large records are left to the broker to reject, which fails only the record concerned.
         properties.putIfAbsent("max.request.size", RecordSource.MAX_RECORD_BYTES + (1 << 20));
         properties.putIfAbsent("buffer.memory", (long) RecordSource.MAX_RECORD_BYTES + (32 << 20));
-        int timeoutMs = Math.toIntExact(connectionOptions.timeout().toMillis());
-        properties.putIfAbsent("max.block.ms", timeoutMs);
-        properties.putIfAbsent("linger.ms", 5);
-        properties.putIfAbsent(
-                "delivery.timeout.ms", Math.max(timeoutMs, intValue(properties, "request.timeout.ms") + 100));
+        var deliveryTimeout = ClientSettings.fitToProducer(properties, connectionOptions.timeout());
         if (acks != null) properties.put("acks", acks);
+        if ("0".equals(acks) || "1".equals(acks)) properties.put("enable.idempotence", "false");
         if (compression != null) properties.put("compression.type", compression);
 
         try (var producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
             int partitions = TopicCheck.awaitPartitionCount(producer, topic, properties);
+            creation.ifPresent(this::note);
             if (partition != null && partition >= partitions)
                 throw TopicQueries.partitionNotFound(topic, partition, partitions);
             if (delays.isSet()) requireDelays();
             var sender = new RecordSender(producer, new RecordRateLimiter(rate), keepGoing, this::printSent);
             // Longer than the delivery timeout, so that the producer reports why a record has failed.
-            var timeout = Duration.ofMillis(intValue(properties, "delivery.timeout.ms"))
-                    .plus(GRACE_PERIOD);
+            var timeout = deliveryTimeout.plus(GRACE_PERIOD);
             try (var _ = new InterruptHandler(() -> interrupt(sender), Duration.ZERO)) {
                 var partitioner = new DeclaredPartitioner(producer, () -> connectionOptions.admin(context()));
                 return sendAll(sender, input, parser, partitioner, timeout);
@@ -179,7 +196,9 @@ public final class Produce extends CliCommand {
 
     /// The producer creates a missing topic, which a command that fails must not leave behind.
     /// Standard input is awaited only for a missing topic, so that a wrong address is reported at once.
-    private void checkBeforeCreatingTopic(PeekingSource input) throws Exception {
+    ///
+    /// @return what to tell the user when the topic has been created; empty if it exists
+    private Optional<String> checkBeforeCreatingTopic(PeekingSource input) throws Exception {
         boolean isStandardInput = values.isEmpty() && files.isEmpty();
         var first = isStandardInput ? null : input.peek();
         boolean isParsed = !format.equalsIgnoreCase("text")
@@ -188,11 +207,14 @@ public final class Produce extends CliCommand {
                 || keySchema != null
                 || isTextFile;
         var wanted = first == null ? partition : first.partition();
-        if (!(isStandardInput && isParsed) && !delays.isSet() && (wanted == null || wanted == 0)) return;
+        boolean needsCheck = (isStandardInput && isParsed) || delays.isSet() || (wanted != null && wanted != 0);
         try (var admin = connectionOptions.admin(context())) {
             var kafka = ClusterAdmin.kafka(admin);
-            if (PlannedTopic.isMissing(kafka, topic))
-                checkForNewTopic(PlannedTopic.find(kafka, topic).orElse(null), input);
+            if (!PlannedTopic.isMissing(kafka, topic)) return Optional.empty();
+            if (needsCheck) checkForNewTopic(PlannedTopic.find(kafka, topic).orElse(null), input);
+            var similar = SpellingSuggestion.suggestWord(topic, TopicQueries.topicNames(kafka));
+            return Optional.of("created topic %s, which did not exist".formatted(topic)
+                    + similar.map(name -> "; did you mean " + name + "?").orElse(""));
         }
     }
 
@@ -209,10 +231,6 @@ public final class Produce extends CliCommand {
         try (var admin = connectionOptions.admin(context())) {
             DelayOptions.requireDelays(ClusterAdmin.kafka(admin), topic, this::note);
         }
-    }
-
-    private static int intValue(Map<String, Object> properties, String name) {
-        return Integer.parseInt(String.valueOf(properties.get(name)).strip());
     }
 
     /// Runs on the shutdown thread. The main thread may be blocked reading input, so this also prints the summary.
@@ -280,7 +298,8 @@ public final class Produce extends CliCommand {
         return count != null && !(values.isEmpty() && files.isEmpty());
     }
 
-    private RecordSource openSource(RecordParser parser) throws IOException {
+    private RecordSource openSource(RecordParser parser) throws CommandException, IOException {
+        if (isCsv()) return openTables(parser);
         if (!files.isEmpty()) return RecordSource.files(files, parser);
         if (!values.isEmpty()) return RecordSource.arguments(values, parser);
         if (context().isInputTerminal()) note("one record per line; end with Ctrl-D");
@@ -290,8 +309,47 @@ public final class Produce extends CliCommand {
         boolean isText = isTextFile || !format.equalsIgnoreCase("text") || schema != null;
         var lines = isText
                 ? InputLines.open(context().in())
-                : InputLines.raw(context().in());
+                : InputLines.raw(context().in())
+                        .onFirstLine(line -> InputHints.ofLine(line).ifPresent(this::warn));
         return RecordSource.lines(lines, parser);
+    }
+
+    private boolean isCsv() {
+        return format.equalsIgnoreCase("csv");
+    }
+
+    private RecordSource openTables(RecordParser parser) throws CommandException, IOException {
+        if (tables.isEmpty()) {
+            if (files.isEmpty() && context().isInputTerminal())
+                note("a header, then one row per line; end with Ctrl-D");
+            if (files.isEmpty()) tables.add(csv.read(context().in(), this::note));
+            for (var file : files) tables.add(readTable(file));
+            if (schema != null || keySchema != null) new CsvSource(tables, parser).checkAll();
+        }
+        return new CsvSource(tables, parser);
+    }
+
+    private CsvTable readTable(Path file) throws CommandException {
+        try (var in = Files.newInputStream(file)) {
+            return csv.read(in, text -> note(file + ": " + text));
+        } catch (IOException e) {
+            throw ErrorExplanation.ofFile(e, file);
+        } catch (CommandException e) {
+            throw CommandException.usage(file + ": " + e.getMessage(), e.hint(), e);
+        }
+    }
+
+    /// The command line before picocli has replaced each `@FILE` by the words in the file.
+    private List<String> typedArguments() {
+        return Objects.requireNonNull(spec)
+                .root()
+                .commandLine()
+                .getParseResult()
+                .originalArgs();
+    }
+
+    private void warn(String text) {
+        note("warning: " + text);
     }
 
     private void printSent(RecordSender.Sent record) {
@@ -309,7 +367,12 @@ public final class Produce extends CliCommand {
 
     private void validate() throws CommandException {
         if (!files.isEmpty() && !values.isEmpty()) throw CommandException.usage("values and --file cannot be mixed");
-        if (!files.isEmpty() && !format.equals("text"))
+        csv.validate(isCsv(), key != null);
+        if (isCsv() && !values.isEmpty())
+            throw CommandException.usage("--format csv takes no values: use --file FILE, or standard input");
+        if (isCsv() && separator != null)
+            throw CommandException.usage("--key-separator and --format csv cannot be mixed: use --key-column");
+        if (!files.isEmpty() && !format.equals("text") && !isCsv())
             throw CommandException.usage("--file and --format cannot be mixed: files are sent byte for byte");
         if (!files.isEmpty() && separator != null)
             throw CommandException.usage("--file and --key-separator cannot be mixed: use --key");
@@ -334,7 +397,7 @@ public final class Produce extends CliCommand {
     }
 
     private RecordParser createParser() throws CommandException {
-        var inputFormat = Format.parse(format.toLowerCase(Locale.ROOT));
+        var inputFormat = isCsv() ? new Format.Plain(Codec.TEXT) : Format.parse(format.toLowerCase(Locale.ROOT));
         if (inputFormat instanceof Format.Templated)
             throw CommandException.usage("--format: templates are only for consume");
         if (separator != null && inputFormat instanceof Format.JsonLines) {

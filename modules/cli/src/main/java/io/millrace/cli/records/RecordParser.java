@@ -58,7 +58,19 @@ final class RecordParser {
     ///
     /// @throws IllegalArgumentException if the value cannot be encoded
     ProducerRecord<byte[], byte[]> fromValue(byte[] value) {
-        return encode(new ProducerRecord<>(topic, partition, null, key, value, headers));
+        return fromPair(key, value);
+    }
+
+    /// As [#fromValue], with a key of its own.
+    ProducerRecord<byte[], byte[]> fromPair(byte @Nullable [] ownKey, byte[] value) {
+        return encode(new ProducerRecord<>(topic, partition, null, ownKey, value, headers));
+    }
+
+    /// Whether a line is blank, and therefore cannot be a record: it has no key, or is no JSON for a schema.
+    boolean isFiller(byte[] line) {
+        if (separator == null ? valueEncoder == null : indexOf(line, separator) >= 0) return false;
+        for (byte each : line) if (each != ' ' && each != '\t' && each != '\r') return false;
+        return true;
     }
 
     /// Parses a line of input, without its newline.
@@ -81,7 +93,7 @@ final class RecordParser {
         }
         var lineKey = codec.decode(Arrays.copyOfRange(line, 0, at));
         var value = codec.decode(Arrays.copyOfRange(line, at + separator.length, line.length));
-        return encode(new ProducerRecord<>(topic, partition, null, lineKey, value, headers));
+        return fromPair(lineKey, value);
     }
 
     static int indexOf(byte[] bytes, byte[] pattern) {

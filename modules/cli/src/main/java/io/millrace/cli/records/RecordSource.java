@@ -25,10 +25,11 @@ interface RecordSource {
     @Nullable
     ProducerRecord<byte[], byte[]> next() throws CommandException, IOException;
 
-    /// Parses each line.
+    /// Parses each line, except the blank lines that cannot be records.
     static RecordSource lines(InputLines lines, RecordParser parser) {
         return () -> {
             var line = lines.next(MAX_RECORD_BYTES);
+            while (line != null && parser.isFiller(line)) line = lines.next(MAX_RECORD_BYTES);
             return line == null ? null : parse(parser::parseLine, line, "line " + lines.number());
         };
     }

@@ -7,15 +7,21 @@ import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ProgressNotes;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.activity.ClientList;
+import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
+import io.millrace.model.activity.ClientQuery;
+import io.millrace.model.activity.ClientReport;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +34,8 @@ import picocli.CommandLine.Parameters;
         description = "Delete topics with all their records and views.",
         footer = {"", "Asks for confirmation; scripts use --yes.", "JSON: {\"deleted\":[]}"})
 final class TopicDelete extends AdminCommand {
+
+    private static final int MAX_NAMED_PRODUCERS = 3;
 
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "Names of the topics.")
     private List<String> names = new ArrayList<>();
@@ -58,6 +66,7 @@ final class TopicDelete extends AdminCommand {
         var views = ViewDefinition.all(kafka());
         var deletion = TopicDeletion.of(existing, views);
         var question = question(topics, deletion.views().keySet());
+        warnOfProducers(existing);
         if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
         confirmation.require(context(), question, idsOf(existing), () -> idsOf(existing));
         // with a history in an object store, the cluster first uploads the last records
@@ -72,6 +81,28 @@ final class TopicDelete extends AdminCommand {
                     .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
         }
         return ExitCode.OK;
+    }
+
+    /// A producer asks for its topic again and again, and that creates it.
+    private void warnOfProducers(List<String> topics) throws Exception {
+        List<ClientReport> clients;
+        try {
+            var query = ClientQuery.of("", topics.size() == 1 ? topics.getFirst() : "");
+            clients = ClientList.of(new NodeSurvey(kafka()), query).connected().clients();
+        } catch (IOException | UnsupportedVersionException _) {
+            return; // the deletion does not depend on a cluster that tells who its clients are
+        }
+        for (var topic : topics) {
+            var producers = clients.stream()
+                    .filter(client -> client.names().writes().contains(topic))
+                    .map(client -> client.identity().clientId() + " at "
+                            + client.identity().address())
+                    .limit(MAX_NAMED_PRODUCERS)
+                    .toList();
+            if (producers.isEmpty()) continue;
+            note("warning: producers of %s are connected: %s".formatted(topic, String.join(", ", producers)));
+            note("  with auto.create.topics.enable, they create the topic again, with default settings");
+        }
     }
 
     private List<Uuid> idsOf(List<String> topics) throws Exception {
