@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -215,6 +216,9 @@ public final class Produce extends CliCommand {
             var similar = SpellingSuggestion.suggestWord(topic, TopicQueries.topicNames(kafka));
             return Optional.of("created topic %s, which did not exist".formatted(topic)
                     + similar.map(name -> "; did you mean " + name + "?").orElse(""));
+        } catch (RetriableException e) {
+            if (needsCheck) throw e;
+            return Optional.empty(); // the producer waits for such a topic, and reports the error if it lasts
         }
     }
 
