@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -154,14 +156,14 @@ class RecordCopiesScenario {
     }
 
     @Test
-    void redriveByCommand() {
+    void redriveByCommand() throws Exception {
         rejectAll();
         run("", "dlq", "redrive", "dlq." + source, "--to", "topic");
         assertCopied(source, RECORDS, true);
     }
 
     @Test
-    void redriveByRest() {
+    void redriveByRest() throws Exception {
         rejectAll();
         api.expect(200, "POST", "dlq/dlq." + source + "/redrive", "{\"to\": \"topic\"}");
         assertCopied(source, RECORDS, true);
@@ -184,9 +186,8 @@ class RecordCopiesScenario {
         }
     }
 
-    /// The source keeps its records, because a dead letter without key, value and headers refers to its record.
-    private void rejectAll() {
-        run("", "config", "unset", "retention.consumers", "--topic", source);
+    /// Leaves the dead letters as the only copies, without waiting until the queue deletes its finished jobs.
+    private void rejectAll() throws Exception {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", broker.bootstrap(), "group.id", source, "share.acknowledgement.mode", "explicit");
         var bytes = new ByteArrayDeserializer();
@@ -197,6 +198,11 @@ class RecordCopiesScenario {
                 worker.commitSync();
                 return api.get("queues/" + source).get("dead").asInt() == RECORDS;
             });
+        }
+        try (var admin = TestTopics.admin(broker)) {
+            admin.deleteRecords(Map.of(new TopicPartition(source, 0), RecordsToDelete.beforeOffset(RECORDS)))
+                    .all()
+                    .get();
         }
     }
 

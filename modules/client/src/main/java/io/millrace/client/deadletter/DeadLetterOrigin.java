@@ -169,11 +169,12 @@ public record DeadLetterOrigin(
     }
 
     /// Whether a dead letter only says where its record is. Share groups write those if they are not to copy
-    /// records, and for records that cannot be read.
+    /// records, and for records that cannot be read. A header marks the copy of a record that is itself empty.
     public boolean isReference(LogRecord letter) {
         return writer == Writer.SHARE_GROUP
                 && letter.key() == null
                 && letter.value() == null
+                && last(letter.headers(), writer, "empty") == null
                 && sourceHeaders(letter.headers()).isEmpty();
     }
 

@@ -63,6 +63,9 @@ final class DeadLetterWriter implements DeadLetters {
     static final String DELIVERY_COUNT_HEADER = "__dlq.errors.delivery.count";
     static final String MESSAGE_HEADER = "__dlq.errors.message";
 
+    /// Marks the copy of a record without key, value and headers, which would look like a mere reference.
+    static final String EMPTY_HEADER = "__dlq.errors.empty";
+
     /// The timestamp of a record that cannot be read.
     private static final long UNKNOWN_TIMESTAMP = -1;
 
@@ -314,8 +317,11 @@ final class DeadLetterWriter implements DeadLetters {
         }
 
         private LogRecord copy(LogRecord record, long nowMs) {
-            var headers = record.headersPlus(originHeaders(record.offset(), record.timestampMs(), ""));
-            return new LogRecord(record.offset(), nowMs, record.key(), record.value(), headers);
+            var added = new ArrayList<>(originHeaders(record.offset(), record.timestampMs(), ""));
+            if (record.key() == null
+                    && record.value() == null
+                    && record.headers().isEmpty()) added.add(header(EMPTY_HEADER, "true"));
+            return new LogRecord(record.offset(), nowMs, record.key(), record.value(), record.headersPlus(added));
         }
 
         /// A dead letter that has only headers: the record stays where it is.
