@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.ExitCode;
+import java.util.Objects;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,26 +26,28 @@ final class Completion extends CliCommand {
         ZSH
     }
 
-    /// With these lines around it, zsh can also load picocli's script from a file `_millrace` in its `fpath`. It
-    /// does that at the first Tab, which must complete too.
-    private static final String FOR_ZSH = """
-            #compdef millrace
-            %s
-            if [[ ${funcstack[1]-} == _millrace ]]; then _bash_complete -o default -F _complete_millrace; fi""";
-
     @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
     private Shell shell = Shell.BASH;
 
     @Override
     public int run() {
         var script = AutoComplete.bash("millrace", allCommands());
-        out().println(shell == Shell.ZSH ? FOR_ZSH.formatted(script) : script);
+        out().println(shell == Shell.ZSH ? forZsh(script) : script);
         return ExitCode.OK;
+    }
+
+    /// With these lines around it, zsh can also load picocli's script from a file `_millrace` in its `fpath`. It
+    /// does that at the first Tab, which must complete too.
+    private static String forZsh(String script) {
+        return """
+                #compdef millrace
+                %s
+                if [[ ${funcstack[1]-} == _millrace ]]; then _bash_complete -o default -F _complete_millrace; fi""".formatted(script);
     }
 
     private CommandLine allCommands() {
         var root = Main.commandLine(context());
-        var start = root.getSubcommands().get("start").getCommandSpec();
+        var start = Objects.requireNonNull(root.getSubcommands().get("start")).getCommandSpec();
         for (var name : Start.OPTIONS)
             start.addOption(OptionSpec.builder(name).type(String.class).build());
         for (var name : Start.SWITCHES) start.addOption(OptionSpec.builder(name).build());

@@ -24,7 +24,6 @@ class CompletionTest {
 
     private static final String KEYS = """
             millrace() { echo "called: $*"; }
-            %s
             millrace top\tcreate --repl\t
             millrace start --obj\t
             millrace stat\t
@@ -60,7 +59,7 @@ class CompletionTest {
         builder.environment().put("TERM", "vt100");
         var terminal = builder.redirectErrorStream(true).start();
         try (var keyboard = terminal.getOutputStream()) {
-            keyboard.write(KEYS.formatted(setUp).getBytes(UTF_8));
+            keyboard.write((setUp + "\n" + KEYS).getBytes(UTF_8));
             keyboard.flush();
             var screen = new String(terminal.getInputStream().readAllBytes(), UTF_8);
             terminal.waitFor();
