@@ -1,12 +1,15 @@
 package io.millrace.request;
 
+import io.millrace.model.metrics.GroupPosition;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.metrics.SharedHeap;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// Metrics whose values a test can read.
 public final class RecordedMetrics implements Metrics {
@@ -15,6 +18,17 @@ public final class RecordedMetrics implements Metrics {
 
     private final Map<String, AtomicLong> counters = new HashMap<>();
     private final Map<String, LongSupplier> gauges = new HashMap<>();
+    private final List<Supplier<List<GroupPosition>>> positions = new ArrayList<>();
+
+    @Override
+    public void groupPositions(Supplier<List<GroupPosition>> read) {
+        positions.add(read);
+    }
+
+    /// The positions of all groups.
+    public List<GroupPosition> groupPositions() {
+        return positions.stream().flatMap(read -> read.get().stream()).toList();
+    }
 
     /// The value of a counter or a gauge; -1 if it does not exist.
     public long value(String name, String... labels) {

@@ -10,6 +10,7 @@ import io.millrace.model.DeletedUnread;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.GroupPosition;
 import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
@@ -21,11 +22,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,7 +45,8 @@ import org.slf4j.LoggerFactory;
 /// The leaders of partitions without a replica on this node are asked for their bounds. For these partitions the
 /// lag in seconds is 0.
 ///
-/// It also starts the [UnreadScans], exports the [UnreadGauges], and sends the [LogStartReports].
+/// It also starts the [UnreadScans], exports the [UnreadGauges] and the [GroupPosition]s, and sends the
+/// [LogStartReports].
 ///
 /// # Limits
 ///
@@ -114,6 +118,12 @@ final class GroupLagMonitor {
     /// The sums that the current round computes.
     private LagSums sums = new LagSums();
 
+    /// The offsets whose leaders have not answered in the current round.
+    private final Set<PartitionLag> unanswered = new HashSet<>();
+
+    /// Replaced by the loop in each round, and read by the thread that keeps the history of the metrics.
+    private volatile List<GroupPosition> positions = List.of();
+
     private int sliceSize;
     private long round;
     private boolean isRoundRunning;
@@ -141,6 +151,7 @@ final class GroupLagMonitor {
             awaitingTimestamp.remove(lag);
             scans.remove(lag);
         });
+        context.metrics().groupPositions(() -> positions);
     }
 
     /// Starts a round over all groups of the loop, unless the previous round is still running.
@@ -153,6 +164,7 @@ final class GroupLagMonitor {
 
     void removeAll() {
         series.removeAll();
+        positions = List.of();
     }
 
     /// Reads one slice per event loop iteration, so that requests are handled in between.
@@ -193,6 +205,7 @@ final class GroupLagMonitor {
                 .flatMap(this::askLeaders)
                 .thenAccept(measured -> {
                     measured.forEach(PartitionLag::onMeasured);
+                    publishPositions();
                     reportLogStarts();
                     scans.startPass(series.ofPartitions());
                     for (var lag : series.all()) {
@@ -201,6 +214,18 @@ final class GroupLagMonitor {
                     }
                     updateTimestamps();
                 });
+    }
+
+    private void publishPositions() {
+        long nowNs = clock.monotonicNs();
+        var byTopic = new LinkedHashMap<List<String>, GroupPosition>();
+        for (var lag : series.all())
+            byTopic.merge(
+                    List.of(lag.key().group(), lag.key().topic()),
+                    lag.position(!unanswered.contains(lag), nowNs),
+                    GroupPosition::plus);
+        unanswered.clear();
+        positions = List.copyOf(byTopic.values());
     }
 
     /// A follower may have been measured, but only the leader knows why its log begins where it does.
@@ -251,7 +276,10 @@ final class GroupLagMonitor {
                         var end = found.getLast().get(id);
                         if (start != null && end != null && start.code() == Errors.NONE && end.code() == Errors.NONE)
                             all.put(lag, lag.measure(start.offset(), end.offset(), 0));
-                        else all.put(lag, lag.measurement()); // until the leader answers
+                        else {
+                            all.put(lag, lag.measurement()); // until the leader answers
+                            unanswered.add(lag);
+                        }
                     });
                     return all;
                 });

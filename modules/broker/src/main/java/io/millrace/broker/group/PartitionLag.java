@@ -7,6 +7,7 @@ import io.millrace.model.DeletedUnread;
 import io.millrace.model.EmptyRange;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
+import io.millrace.model.metrics.GroupPosition;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.Replica;
 import java.util.concurrent.atomic.AtomicLong;
@@ -144,6 +145,17 @@ final class PartitionLag {
 
     Measurement measurement() {
         return measurement;
+    }
+
+    /// How far the group is in this partition, or its lag in the partitions of this sum.
+    ///
+    /// @param isCurrent whether the last measurement is from this round
+    GroupPosition position(boolean isCurrent, long nowNs) {
+        long lag = isCurrent && !measurement.equals(Measurement.NO_LAG) ? measurement.records() : GroupPosition.UNKNOWN;
+        if (key.isSum()) return new GroupPosition(key.group(), key.topic(), 0, 0, 0, lag, nowNs);
+        long hash = (topicId.getLeastSignificantBits() | 1) * (partition + 1L);
+        return new GroupPosition(
+                key.group(), key.topic(), hash, measurement.log().end(), committedOffset + finished, lag, nowNs);
     }
 
     /// Stores the committed offset that round `round` has found.

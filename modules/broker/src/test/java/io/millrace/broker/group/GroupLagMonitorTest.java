@@ -22,6 +22,7 @@ import io.millrace.model.HeapSize;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.GroupPosition;
 import io.millrace.replica.Partition;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.RemoteReader;
@@ -63,6 +64,30 @@ class GroupLagMonitorTest extends LagMonitorFixture {
     }
 
     @Test
+    void thePositionOfAGroupIsTheSumOverItsPartitions() {
+        fixture.createOrders(2);
+        fixture.append(0, 10, 10);
+        fixture.append(1, 10, 10, 10);
+        commit("g", 0, 1);
+        runRound();
+        var inOnePartition = position();
+        commit("g", 1, 1);
+        fixture.clock.advance(5_000);
+        runRound();
+        var inBoth = position();
+        assertEquals(List.of(5L, 2L, 3L), List.of(inBoth.ends(), inBoth.finished(), inBoth.lag()));
+        assertFalse(inBoth.follows(inOnePartition), "the offsets of a further partition are no traffic");
+
+        fixture.clock.advance(5_000);
+        runRound();
+        assertTrue(position().follows(inBoth));
+    }
+
+    private GroupPosition position() {
+        return fixture.metrics.groupPositions().getFirst();
+    }
+
+    @Test
     void theLeaderIsAskedForPartitionsOnOtherNodes() {
         int other = BrokerFixture.NODE + 1;
         fixture.applyRecords(
@@ -75,6 +100,7 @@ class GroupLagMonitorTest extends LagMonitorFixture {
         endElsewhere = PartitionEnds.End.unknown(Errors.LEADER_NOT_AVAILABLE);
         runRound();
         assertEquals(7, records("g", 0), "the last lag that is known");
+        assertEquals(GroupPosition.UNKNOWN, position().lag(), "a chart has a gap instead");
         startElsewhere = new PartitionEnds.End(Errors.NONE, 8);
         endElsewhere = new PartitionEnds.End(Errors.NONE, 10);
         runRound();

@@ -29,6 +29,9 @@ public interface Metrics {
     /// Only implementations that export metrics need them.
     default void clientSamples(Supplier<List<ClientSample>> read) {}
 
+    /// Adds a source of the positions of groups, for their history; `read` is called on the collecting thread.
+    default void groupPositions(Supplier<List<GroupPosition>> read) {}
+
     /// How many metrics with one name are exported at most.
     default int maxSeries() {
         return Integer.MAX_VALUE;
