@@ -1,6 +1,16 @@
 package io.millrace.http;
 
+import static java.util.stream.Collectors.toSet;
+
+import io.millrace.http.flow.FlowHistory;
+import io.millrace.http.flow.FlowHistory.Reading;
+import io.millrace.http.flow.FlowHistory.TopicTotals;
+import io.millrace.http.flow.FlowKey;
 import io.millrace.http.rest.metrics.SampledMetrics;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.metrics.GroupPosition;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
@@ -13,19 +23,23 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Samples of some metrics of this node over the last day, for the charts of the web console, and the present
-/// traffic of its topics. They take less than 100 KB, and are lost when the node stops.
+/// traffic of its topics. They take less than 150 KB, and are lost when the node stops. It also feeds the
+/// [FlowHistory], which has a budget of its own.
 ///
 /// One thread runs it; others read.
 final class MetricsHistory implements Runnable, SampledMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetricsHistory.class);
 
-    private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = FlowHistory.INTERVAL;
 
     /// So that the charts of a new node are not empty for long.
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(1);
@@ -40,6 +54,7 @@ final class MetricsHistory implements Runnable, SampledMetrics {
     /// The topics with the most traffic; others have no rates.
     private static final int MAX_TOPICS = 1_000;
 
+    private static final String RECORDS_IN = "millrace_topic_messages_in";
     private static final String BYTES_IN = "millrace_topic_bytes_in";
     private static final String BYTES_OUT = "millrace_topic_bytes_out";
     private static final String REQUESTS = "millrace_requests";
@@ -47,7 +62,7 @@ final class MetricsHistory implements Runnable, SampledMetrics {
     private static final String CONNECTIONS = "millrace_connections_open";
     private static final String DISK_FREE = "millrace_disk_free_bytes";
     private static final Set<String> METRICS =
-            Set.of(BYTES_IN, BYTES_OUT, REQUESTS, REQUEST_SECONDS, CONNECTIONS, DISK_FREE);
+            Set.of(RECORDS_IN, BYTES_IN, BYTES_OUT, REQUESTS, REQUEST_SECONDS, CONNECTIONS, DISK_FREE);
 
     /// The names of the series, in the order of the values of a sample.
     private static final List<String> SERIES = List.of(
@@ -58,19 +73,31 @@ final class MetricsHistory implements Runnable, SampledMetrics {
             "cpu_cores",
             "disk_free_bytes",
             "heap_used_bytes",
-            "connections");
+            "connections",
+            "messages_in",
+            "messages_out",
+            "produce_p99_seconds");
 
     /// Counters at the time of a sample.
     private record Totals(
-            long timeNs,
+            Reading flows,
+            Map<String, Double> records,
             Map<String, Double> bytesIn,
             Map<String, Double> bytesOut,
             double requests,
-            double produceRequests,
-            double produceSeconds,
-            double cpuSeconds) {}
+            Durations produce,
+            double cpuSeconds) {
+
+        double secondsSince(Totals before) {
+            return (flows.timeNs() - before.flows.timeNs()) / 1e9;
+        }
+    }
 
     private final PrometheusMetrics metrics;
+    private final FlowHistory flows = new FlowHistory(Runtime.getRuntime().maxMemory());
+
+    /// Set by the thread that starts the node, and read by the thread that takes samples.
+    private volatile Supplier<ClusterImage> image = () -> ClusterImage.EMPTY;
 
     // Guarded by `this`.
     private final SampleRing lastHour = new SampleRing(SAMPLES_OF_AN_HOUR);
@@ -80,6 +107,10 @@ final class MetricsHistory implements Runnable, SampledMetrics {
 
     MetricsHistory(PrometheusMetrics metrics) {
         this.metrics = metrics;
+    }
+
+    void setImage(Supplier<ClusterImage> image) {
+        this.image = image;
     }
 
     /// Takes samples until the thread is interrupted.
@@ -92,6 +123,7 @@ final class MetricsHistory implements Runnable, SampledMetrics {
                 var snapshots = metrics.scrape(METRICS);
                 var now = totals(snapshots);
                 add(System.currentTimeMillis(), values(before, now, snapshots), traffic(before, now));
+                flows.add(before.flows(), now.flows());
                 before = now;
             }
         } catch (InterruptedException _) {
@@ -108,30 +140,25 @@ final class MetricsHistory implements Runnable, SampledMetrics {
         traffic = newTraffic;
     }
 
-    private static Totals totals(MetricSnapshots snapshots) {
+    private Totals totals(MetricSnapshots snapshots) {
         double requests = 0;
-        double produceRequests = 0;
-        double produceSeconds = 0;
+        var produce = Durations.NONE;
+        var records = new HashMap<String, Double>();
         var bytesIn = new HashMap<String, Double>();
         var bytesOut = new HashMap<String, Double>();
+        var byName = Map.of(RECORDS_IN, records, BYTES_IN, bytesIn, BYTES_OUT, bytesOut);
         for (var snapshot : snapshots) {
             switch (snapshot) {
                 case CounterSnapshot counters -> {
-                    var name = counters.getMetadata().getPrometheusName();
+                    var byTopic = byName.get(counters.getMetadata().getPrometheusName());
                     for (var counter : counters.getDataPoints()) {
-                        if (name.equals(REQUESTS)) requests += counter.getValue();
-                        else
-                            (name.equals(BYTES_IN) ? bytesIn : bytesOut)
-                                    .put(topic(counter.getLabels()), counter.getValue());
+                        if (byTopic == null) requests += counter.getValue();
+                        else byTopic.put(topic(counter.getLabels()), counter.getValue());
                     }
                 }
                 case HistogramSnapshot timings -> {
-                    for (var timing : timings.getDataPoints()) {
-                        if (!"produce".equalsIgnoreCase(timing.getLabels().get("api"))) continue;
-                        for (int i = 0; i < timing.getClassicBuckets().size(); i++)
-                            produceRequests += timing.getClassicBuckets().getCount(i);
-                        produceSeconds += timing.getSum();
-                    }
+                    for (var timing : timings.getDataPoints())
+                        if ("produce".equalsIgnoreCase(timing.getLabels().get("api"))) produce = Durations.of(timing);
                 }
                 default -> {} // gauges are read when a sample is taken
             }
@@ -141,7 +168,31 @@ final class MetricsHistory implements Runnable, SampledMetrics {
                 .totalCpuDuration()
                 .map(time -> time.toNanos() / 1e9)
                 .orElse(Double.NaN);
-        return new Totals(System.nanoTime(), bytesIn, bytesOut, requests, produceRequests, produceSeconds, cpuSeconds);
+        var cluster = image.get();
+        var topics = new HashMap<Uuid, TopicTotals>();
+        records.forEach((name, count) -> cluster.topic(name)
+                .ifPresent(topic -> topics.put(
+                        topic.id(),
+                        new TopicTotals(count, bytesIn.getOrDefault(name, 0.0), bytesOut.getOrDefault(name, 0.0)))));
+        records.keySet()
+                .removeIf(name -> cluster.topic(name).filter(Topic::isInternal).isPresent());
+        var brokers = cluster.brokers().stream()
+                .filter(node -> !node.isFenced())
+                .map(Node::id)
+                .collect(toSet());
+        var reading = new Reading(System.nanoTime(), topics, groupPositions(cluster), brokers);
+        return new Totals(reading, records, bytesIn, bytesOut, requests, produce, cpuSeconds);
+    }
+
+    private Map<FlowKey, GroupPosition> groupPositions(ClusterImage cluster) {
+        var positions = new HashMap<FlowKey, GroupPosition>();
+        for (var position : metrics.readGroupPositions()) {
+            var topic = position.topic().isEmpty()
+                    ? Optional.of(FlowKey.OTHER_TOPICS)
+                    : cluster.readableTopic(position.topic()).map(Topic::id);
+            topic.ifPresent(id -> positions.put(new FlowKey(position.group(), id), position));
+        }
+        return positions;
     }
 
     private static String topic(Labels labels) {
@@ -151,18 +202,20 @@ final class MetricsHistory implements Runnable, SampledMetrics {
 
     /// In the order of [#SERIES].
     private static float[] values(Totals before, Totals now, MetricSnapshots snapshots) {
-        double seconds = (now.timeNs() - before.timeNs()) / 1e9;
-        double produced = now.produceRequests() - before.produceRequests();
+        double seconds = now.secondsSince(before);
         var heap = Runtime.getRuntime();
         return new float[] {
             (float) (growth(before.bytesIn(), now.bytesIn()) / seconds),
             (float) (growth(before.bytesOut(), now.bytesOut()) / seconds),
             (float) ((now.requests() - before.requests()) / seconds),
-            produced > 0 ? (float) ((now.produceSeconds() - before.produceSeconds()) / produced) : Float.NaN,
+            (float) now.produce().meanSince(before.produce()),
             (float) ((now.cpuSeconds() - before.cpuSeconds()) / seconds),
             gauge(snapshots, DISK_FREE),
             heap.totalMemory() - heap.freeMemory(),
-            gauge(snapshots, CONNECTIONS)
+            gauge(snapshots, CONNECTIONS),
+            (float) (growth(before.records(), now.records()) / seconds),
+            (float) FlowHistory.finishedPerSecond(before.flows(), now.flows()),
+            (float) now.produce().quantileSince(before.produce(), 0.99)
         };
     }
 
@@ -175,8 +228,7 @@ final class MetricsHistory implements Runnable, SampledMetrics {
 
     /// A topic that was deleted and created again begins at 0.
     private static double growth(Map<String, Double> before, String topic, double now) {
-        double old = before.getOrDefault(topic, 0.0);
-        return now >= old ? now - old : now;
+        return FlowHistory.growth(before.getOrDefault(topic, 0.0), now);
     }
 
     private static float gauge(MetricSnapshots snapshots, String name) {
@@ -190,7 +242,7 @@ final class MetricsHistory implements Runnable, SampledMetrics {
     }
 
     private static List<TopicTraffic> traffic(Totals before, Totals now) {
-        double seconds = (now.timeNs() - before.timeNs()) / 1e9;
+        double seconds = now.secondsSince(before);
         var topics = new ArrayList<TopicTraffic>();
         now.bytesIn().forEach((topic, bytesIn) -> {
             double in = growth(before.bytesIn(), topic, bytesIn);
@@ -200,6 +252,11 @@ final class MetricsHistory implements Runnable, SampledMetrics {
         topics.sort(Comparator.comparingLong((TopicTraffic topic) -> topic.bytesIn() + topic.bytesOut())
                 .reversed());
         return List.copyOf(topics.subList(0, Math.min(MAX_TOPICS, topics.size())));
+    }
+
+    @Override
+    public FlowHistory flows() {
+        return flows;
     }
 
     @Override

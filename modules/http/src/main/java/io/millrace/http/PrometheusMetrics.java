@@ -1,7 +1,9 @@
 package io.millrace.http;
 
 import io.millrace.http.rest.metrics.SampledMetrics;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.metrics.ClientSample;
+import io.millrace.model.metrics.GroupPosition;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.metrics.SharedHeap;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,6 +48,7 @@ public final class PrometheusMetrics implements Metrics {
     private final ConcurrentMap<String, MetricFamily<LongSupplier>> gauges = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, String> kinds = new ConcurrentHashMap<>();
     private final Set<String> brokenGauges = ConcurrentHashMap.newKeySet();
+    private final List<Supplier<List<GroupPosition>>> groupPositions = new CopyOnWriteArrayList<>();
     private final MetricsHistory history = new MetricsHistory(this);
     private final SharedHeap sharedHeap = new SharedHeap(Runtime.getRuntime().maxMemory());
     private boolean jvmRegistered;
@@ -98,6 +102,22 @@ public final class PrometheusMetrics implements Metrics {
     @Override
     public void clientSamples(Supplier<List<ClientSample>> read) {
         clientSamples = read;
+    }
+
+    @Override
+    public void groupPositions(Supplier<List<GroupPosition>> read) {
+        groupPositions.add(read);
+    }
+
+    /// Begins the history of topics and groups, which needs the ids of topics and the states of the brokers.
+    public void recordFlows(Supplier<ClusterImage> image) {
+        history.setImage(image);
+        sharedHeap.track(history.flows()::usedBytes);
+    }
+
+    /// The positions of all groups that this node coordinates.
+    List<GroupPosition> readGroupPositions() {
+        return groupPositions.stream().flatMap(read -> read.get().stream()).toList();
     }
 
     @Override

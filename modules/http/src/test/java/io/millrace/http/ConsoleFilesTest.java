@@ -30,7 +30,7 @@ class ConsoleFilesTest {
     private static final Pattern SCRIPT =
             Pattern.compile("(?:from|import)\\s*\\(?['\"](?:\\./|/console/)([\\w-]+\\.js)");
 
-    private static final int MAX_BYTES = 200_000;
+    private static final int MAX_BYTES = 230_000;
 
     private final ConsoleFiles files = new ConsoleFiles();
 

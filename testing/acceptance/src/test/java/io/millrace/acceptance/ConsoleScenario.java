@@ -143,6 +143,16 @@ class ConsoleScenario {
         new TopicPageSteps(browser, broker).aMessageKeepsItsPartitionAndTheTopicGrowsInOrder();
     }
 
+    @Test
+    void aMessageThatIsWrittenAgainKeepsTheBytesThatWereNotEdited(BrokerProcess broker) {
+        new WriteAgainSteps(browser, broker).uneditedPartsKeepTheirBytes();
+    }
+
+    @Test
+    void aTopicAndItsGroupShowTheirTraffic(BrokerProcess broker) {
+        new TopicPageSteps(browser, broker).aTopicAndItsGroupShowTheirTraffic();
+    }
+
     @TestFactory
     Stream<DynamicTest> changesShowTheirPlans(BrokerProcess broker) {
         return new PlanDialogSteps(browser, broker).all();
@@ -342,6 +352,10 @@ class ConsoleScenario {
                             .formatted(
                                     listed.at("/version").asText(),
                                     listed.at("/commit").asText()));
+            browser.clickText("node " + node);
+            browser.awaitText("tr:has(.badge)", "node.id");
+            browser.type("main input[type=search]", "ssl.key.password");
+            browser.awaitText("td[data-name=Value]", "secret");
         }
     }
 
@@ -408,6 +422,19 @@ class ConsoleScenario {
         assertEquals(
                 "{\n  \"total\": 9.90,\n  \"id\": 12345678901234567890,\n  \"text\": \"a\\\"{,\",\n  \"none\": []\n}",
                 format("prettyJson", json));
+        var tokens = browser.run("""
+                return import('/console/json.js').then(json => {
+                  const content = json.coloured(arguments[0]);
+                  return [content.textContent, ...[...content.children].map(one => `${one.className} ${one.textContent}`)];
+                })""", "{\"<b>\" : [9.90, \"<i>\", null]}");
+        assertEquals(
+                List.of(
+                        "{\"<b>\" : [9.90, \"<i>\", null]}",
+                        "json-name \"<b>\"",
+                        "json-number 9.90",
+                        "json-string \"<i>\"",
+                        "json-word null"),
+                tokens.valueStream().map(token -> token.asText()).toList());
     }
 
     @Test

@@ -42,10 +42,13 @@ class HttpUsersScenario {
             user.expect(403, "GET", "users", "");
             user.expect(403, "GET", "acls", "");
             user.expect(403, "GET", "metrics/history", "");
+            user.expect(403, "GET", "topics/orders-eu/history", "");
+            user.expect(403, "GET", "nodes/1/settings", "");
             admin.expect(201, "POST", "acls", ACL);
             assertEquals("orders", admin.get("acls").at("/acls/0/resource_name").asText());
             user.expect(200, "GET", "topics/orders-eu/search", "");
             aWorkerNeedsTheRightsOfAKafkaClient(admin, user);
+            ratesAreOnlyOfWhatAUserMayDescribe(admin, user);
 
             admin.expect(200, "PUT", "users/billing", "{\"password\": \"second password\"}");
             admin.as("billing", "second password").expect(200, "GET", "topics/orders-eu/search", "");
@@ -114,6 +117,23 @@ class HttpUsersScenario {
     }
 
     /// @param user may read the topic `orders-eu`
+    /// Also for a user who may describe the cluster, and can therefore list all groups.
+    private static void ratesAreOnlyOfWhatAUserMayDescribe(HttpApi admin, HttpApi user) {
+        admin.expect(201, "POST", "acls", """
+                {"principal": "User:billing", "permission": "allow", "operation": "describe", \
+                "resource_type": "cluster", "resource_name": "kafka-cluster"}""");
+        assertEquals(List.of("packers"), admin.get("metrics/rates").findValuesAsText("group_id"));
+        var rates = user.get("metrics/rates");
+        assertEquals(List.of("orders-eu"), rates.findValuesAsText("topic"));
+        assertEquals(List.of(), rates.findValuesAsText("group_id"));
+        user.expect(403, "GET", "consumer-groups/packers/history", "");
+        admin.expect(
+                200,
+                "DELETE",
+                "acls?principal=User:billing&permission=allow&operation=describe&resource_type=cluster&resource_name=kafka-cluster",
+                "");
+    }
+
     private static void aWorkerNeedsTheRightsOfAKafkaClient(HttpApi admin, HttpApi user) {
         var worker = new HttpWorker(user, "packers", "orders-eu");
         var advice = worker.post(403, "receive", "{\"topics\": [\"orders-eu\"]}")

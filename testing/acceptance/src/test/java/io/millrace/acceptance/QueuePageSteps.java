@@ -21,7 +21,7 @@ record QueuePageSteps(Browser browser, BrokerProcess broker) {
         var value = new ObjectMapper().valueToTree(ConsoleScenario.MARKUP).toString();
         api.expect(201, "POST", "topics/" + queue + "/messages", """
                 {"key": %s, "value": %s}
-                {"value": %s, "headers": {"deliver-after": "1h"}}""".formatted(value, value, value));
+                {"value": [%s], "headers": {"deliver-after": "1h"}}""".formatted(value, value, value));
         var deadLetters = "topics/dlq." + queue;
         api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": false}}");
         QueueCommandsScenario.work(api, queue, "reject");
@@ -30,7 +30,7 @@ record QueuePageSteps(Browser browser, BrokerProcess broker) {
         ConsoleScenario.open(broker, "#/queues/" + queue + "/delayed");
         browser.awaitText(".stall", "Correct or delete the dead-letter topic");
         api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": true}}");
-        browser.awaitText("td[data-name=Value]", ConsoleScenario.MARKUP);
+        browser.awaitText("td[data-name=Value] .json-string", value);
         browser.clickText("Purge delayed messages");
         browser.clickText("Purge");
         browser.awaitText("[data-state=delayed] dd", "0");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -112,6 +113,37 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         browser.awaitText("td[data-name=Growth]", "2 to 4");
     }
 
+    void aTopicAndItsGroupShowTheirTraffic() {
+        var topic = TestTopics.create(broker, "console-traffic", 2);
+        var api = HttpApi.of(broker);
+        api.expect(
+                200,
+                "POST",
+                "consumer-groups/" + topic + "/offsets",
+                "{\"topic\": \"%s\", \"partitions\": [{\"partition\": 1, \"offset\": 0}]}".formatted(topic));
+        open("#/topics/" + topic + "/traffic");
+        browser.awaitText(".summary", "0 messages");
+        var messages = "{\"value\": 1, \"partition\": 1} ".repeat(100);
+        write(topic, messages);
+        browser.awaitText("td[data-name=In]", "hot");
+        Await.until(
+                "a sample with the backlog",
+                Duration.ofMinutes(1),
+                () -> api.get("consumer-groups/" + topic + "/history")
+                                .at("/backlog")
+                                .asInt()
+                        == 100);
+        var history = api.get("topics/" + topic + "/history");
+        assertTrue(history.at("/series/in").valueStream().anyMatch(rate -> rate.asDouble() > 0), history.toString());
+        assertEquals(topic, history.at("/groups/0/group_id").asText());
+
+        open("#/groups/" + topic);
+        browser.awaitText(".chart .now", "100");
+        open("#/topics?name=" + topic);
+        browser.awaitText("td[data-name=Messages]", "100");
+        browser.awaitText("td[data-name=In]", "/s");
+    }
+
     void aDiskQuotaShowsItsUse() {
         var topic = TestTopics.create(broker, "console-quota", 1);
         write(topic, "{\"value\": \"%s\"}".formatted("x".repeat(200 << 10)));
@@ -205,6 +237,15 @@ record TopicPageSteps(Browser browser, BrokerProcess broker) {
         var records = TestTopics.readAll(broker, topic);
         assertEquals(0, records.getFirst().value()[0], "the first byte of a value with a schema");
         assertArrayEquals(records.getFirst().value(), records.get(1).value());
+
+        browser.click(".message");
+        browser.clickText("Write again");
+        browser.type("dialog input[name=key]", "another");
+        browser.clickText("Write");
+        browser.awaitText("#notes", "offset 2");
+        assertArrayEquals(
+                records.getFirst().value(),
+                TestTopics.readAll(broker, topic).getLast().value());
 
         write(topic, "{\"value\": \"newest\"}");
         open("#/topics");

@@ -16,6 +16,7 @@ import io.millrace.http.rest.cluster.BackupRoutes;
 import io.millrace.http.rest.cluster.ClusterChangeRoutes;
 import io.millrace.http.rest.cluster.ClusterRoutes;
 import io.millrace.http.rest.cluster.MovesRoute;
+import io.millrace.http.rest.cluster.NodeSettingsRoute;
 import io.millrace.http.rest.cluster.PartitionRecoveryRoute;
 import io.millrace.http.rest.cluster.QuorumRoute;
 import io.millrace.http.rest.cluster.QuotaRoutes;
@@ -38,6 +39,7 @@ import io.millrace.http.rest.message.ReadRoute;
 import io.millrace.http.rest.message.RecordCodecs;
 import io.millrace.http.rest.message.SearchRoute;
 import io.millrace.http.rest.message.TransactionRoute;
+import io.millrace.http.rest.metrics.FlowRoutes;
 import io.millrace.http.rest.metrics.MetricsRoutes;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.queue.QueueRoutes;
@@ -109,10 +111,10 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         var newRecords = new NewRecords(fetches, waitPermits);
         this.shares = new ShareClient(waitPermits, metrics.heap());
         this.members = new GroupMembers(newRecords, otherNodes, metrics.heap());
-        addRoutes(newRecords, codecs);
+        addRoutes(newRecords, codecs, new FlowRoutes(metrics));
     }
 
-    private void addRoutes(NewRecords newRecords, RecordCodecs codecs) {
+    private void addRoutes(NewRecords newRecords, RecordCodecs codecs, FlowRoutes flows) {
         Set<String> none = Set.of();
         var decoder = codecs.decoder();
         routes.add("GET", ApiDescription.NAME, none, ApiDescription::get);
@@ -177,6 +179,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "acls", DryRun.PARAMETERS, AclRoutes::create);
         routes.add("DELETE", "acls", AclRoutes.DELETE_PARAMETERS, AclRoutes::delete);
         routes.add("GET", "nodes", none, ClusterRoutes::nodes);
+        routes.add("GET", "nodes/{node}/settings", none, NodeSettingsRoute::list);
         routes.add("PATCH", "nodes/{node}", DryRun.PARAMETERS, ClusterChangeRoutes::changeNode);
         routes.add("GET", "cluster", none, request -> ClusterRoutes.cluster(request, sessions.hasLogins()));
         routes.add("PATCH", "cluster", DryRun.PARAMETERS, ClusterChangeRoutes::changeCluster);
@@ -198,6 +201,9 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         LinkRoutes.addTo(routes);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);
         routes.add("GET", "metrics/topics", none, metrics::topics);
+        routes.add("GET", "metrics/rates", none, flows::rates);
+        routes.add("GET", "topics/{topic}/history", none, flows::topic);
+        routes.add("GET", "consumer-groups/{group}/history", none, flows::group);
     }
 
     /// Refuses at once what would otherwise wait until its timeout, and then have an unknown outcome.

@@ -17,6 +17,7 @@ const PAGES = {
   group: () => import('./group.js'),
   clients: () => import('./clients.js'),
   nodes: () => import('./nodes.js'),
+  node: () => import('./node.js'),
   storage: () => import('./storage.js'),
   links: () => import('./links.js'),
   link: () => import('./link.js'),
@@ -46,7 +47,7 @@ function address() {
 
 async function show() {
   const {parts, query} = address();
-  const kind = parts.length > 1 && /^(topic|queue|group|link|schema)s$/.test(parts[0]) ? parts[0].slice(0, -1) : parts[0] || '';
+  const kind = parts.length > 1 && /^(topic|queue|group|link|schema|node)s$/.test(parts[0]) ? parts[0].slice(0, -1) : parts[0] || '';
   const page = parts.slice(0, 2).join('/');
   const isSamePage = page === shown;
   shown = page;

@@ -7,9 +7,16 @@ const WIDTH = 400;
 const HEIGHT = 110;
 const COLORS = 6;
 
+/// A node that has just started has only a few samples; they do not fill the charts.
+export const MIN_RANGE_MS = 300_000;
+
 export class Chart {
   /// @param format value => text
-  constructor(title, format) {
+  /// @param hasLegend even for a single line
+  constructor(title, format, {hasLegend = false} = {}) {
+    this.hasLegend = hasLegend;
+    /// Beside the title, for the owner to fill.
+    this.remark = h('span');
     this.format = format;
     this.value = h('span', {class: 'now'});
     this.plot = svg('svg', {viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img'});
@@ -19,7 +26,7 @@ export class Chart {
     this.times = div('times');
     this.legend = div('legend');
     this.element = h('figure', {class: 'chart'},
-      h('figcaption', null, title, this.value), div('plot', this.top, this.plot), this.times, this.legend);
+      h('figcaption', null, h('span', null, title, ' ', this.remark), this.value), div('plot', this.top, this.plot), this.times, this.legend);
     this.plot.addEventListener('pointermove', event => this.point(event));
     this.plot.addEventListener('pointerleave', () => this.point(null));
   }
@@ -31,7 +38,7 @@ export class Chart {
     this.range = range;
     const max = Math.max(0, ...lines.flatMap(line => line.points.map(([, value]) => value ?? 0)));
     const top = max === 0 ? 1 : max * 1.08;
-    const x = ms => (ms - range[0]) / Math.max(1, range[1] - range[0]) * WIDTH;
+    const x = ms => (ms - range[0]) / Math.max(1, range[1] - range[0]) * (WIDTH - 2); // the newest point stays whole
     const y = value => HEIGHT - 2 - value / top * (HEIGHT - 4);
     const paths = lines.map(line => {
       let d = '';
@@ -63,7 +70,7 @@ export class Chart {
     this.cursor.style.display = event ? '' : 'none';
     const values = this.lines.map(line => nearest(line.points, at));
     const texts = values.map(point => point && point[1] !== null ? this.format(point[1]) : '–');
-    const isSingle = texts.length === 1;
+    const isSingle = texts.length === 1 && !this.hasLegend;
     const shown = values.find(Boolean);
     replace(this.value, isSingle && texts[0], event && shown && h('small', null, ` at ${clock(shown[0])}`));
     replace(this.legend, !isSingle && this.lines.map((line, i) =>

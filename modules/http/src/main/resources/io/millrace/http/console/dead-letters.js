@@ -51,7 +51,7 @@ async function lettersOf(queue, signal) {
   const none = {dead_letters: [], more: false};
   if (queue.dead_letter_topic === null) return none;
   try {
-    return await get(path`dlq/${queue.dead_letter_topic}`, {group: queue.name, max: MAX_SHOWN}, signal);
+    return await get(path`dlq/${queue.dead_letter_topic}`, {group: queue.name, max: MAX_SHOWN, as_text: true}, signal);
   } catch (problem) {
     if (problem.status === 404) return none;
     throw problem;

@@ -28,7 +28,7 @@ export function delayedTab(content, {signal, refresh}) {
   content.append(toolbar, table.element, status);
   return async ({topics}) => {
     const pages = await Promise.all(topics.map(topic =>
-      get(path`topics/${topic}/delayed/messages`, {max: MAX_SHOWN}, signal).catch(problem => ({topic, problem, messages: []}))));
+      get(path`topics/${topic}/delayed/messages`, {max: MAX_SHOWN, as_text: true}, signal).catch(problem => ({topic, problem, messages: []}))));
     if (signal.aborted) return;
     table.update(pages.flatMap(({topic, messages}) => messages.map((message, i) => ({...message, topic, place: `${topic}/${i}`}))));
     table.element.hidden = pages.every(page => page.problem);

@@ -10,7 +10,7 @@ export function count(number) {
 
 export function rate(number) {
   if (number === null || number === undefined) return '–';
-  return number > 0 && number < 10 ? number.toFixed(1) : count(number);
+  return number > 0 && number < 9.95 ? number.toFixed(1) : count(number);
 }
 
 export function bytes(number) {
@@ -31,6 +31,9 @@ export function duration(seconds) {
   if (seconds < 172800) return `${Math.round(seconds / 3600)} h`;
   return `${Math.round(seconds / 86400)} days`;
 }
+
+/// A duration of a request, which may be less than a millisecond.
+export const latency = seconds => seconds < 0.01 ? `${(seconds * 1000).toFixed(1)} ms` : seconds >= 1 && seconds < 10 ? `${seconds.toFixed(1)} s` : duration(seconds);
 
 /// A number in the largest of these units that divides it, such as `90s`.
 export function exactly(number, units) {
@@ -65,14 +68,18 @@ export function plural(number, one, many = one + 's') {
   return `${count(number)} ${number === 1 ? one : many}`;
 }
 
+/// Whether a text is a JSON object or array.
+export function isJson(text) {
+  try {
+    return /^\s*[[{]/.test(text) && JSON.parse(text) !== undefined;
+  } catch {
+    return false;
+  }
+}
+
 /// The same JSON with line breaks and indents; other text as it is. Works on the text, so numbers keep their digits.
 export function prettyJson(text) {
-  try {
-    if (!/^\s*[[{]/.test(text)) return text;
-    JSON.parse(text);
-  } catch {
-    return text;
-  }
+  if (!isJson(text)) return text;
   const out = [];
   let depth = 0;
   const line = () => '\n' + '  '.repeat(Math.min(depth, 40));

@@ -9,6 +9,7 @@ import {field, select, input, numberInput, deletion} from './dialog.js';
 import {link} from './topics.js';
 import {queueLink, lossBadge, stallList} from './queues.js';
 import {stateBadge, total} from './groups.js';
+import {groupCharts} from './flow.js';
 import {openPlan} from './plan.js';
 
 export async function show(container, {parts, signal, fail}) {
@@ -66,7 +67,7 @@ export async function show(container, {parts, signal, fail}) {
     div('toolbar', diagnosis.button,
       button('Reset offsets', () => reset(name, offsets, members, refresh)), deleteOffsets,
       button('Delete the group', () => remove(name, isQueue), 'dangerous')),
-    diagnosis.answer, partitions.element, h('h2', null, 'Members'), people.element);
+    diagnosis.answer, groupCharts(name, {signal, fail}), partitions.element, h('h2', null, 'Members'), people.element);
   await every(5, signal, refresh, fail);
 }
 

@@ -4,6 +4,7 @@ import {h, div, every, heading, anchor, badge} from './dom.js';
 import {get, path} from './api.js';
 import {Table, searchField, matches} from './table.js';
 import {count, duration} from './format.js';
+import {Rates, rateColumns, trendColumn} from './metrics.js';
 
 /// The age of a lag takes a read of the partition. The groups of a page share so many reads.
 const MAX_AGES = 200;
@@ -15,6 +16,8 @@ export async function show(container, {signal, fail}) {
   const internal = h('input', {type: 'checkbox', name: 'internal'});
   let groups = [];
   const lags = new Map();
+  const rates = new Rates({signal, fail}, () => groups.length && update());
+  const ratesOf = group => rates.groups.get(group.group_id);
   let unmeasured = [];
   const table = new Table({
     label: 'Consumer groups',
@@ -25,8 +28,10 @@ export async function show(container, {signal, fail}) {
       {name: 'Group', field: 'group_id', cell: groupName},
       {name: 'State', field: 'state', format: stateBadge},
       {name: 'Topics', wide: true, cell: group => lags.get(group.group_id)?.topics.join(', ') ?? '–'},
+      ...rateColumns(ratesOf),
       {name: 'Lag', number: true, sort: group => lags.get(group.group_id)?.records, format: count},
       {name: 'Behind', number: true, sort: group => lags.get(group.group_id)?.seconds, cell: group => age(lags.get(group.group_id))},
+      trendColumn(ratesOf),
     ],
   });
   const shown = () => groups.filter(group =>

@@ -2,11 +2,12 @@
 
 import {h, div, replace, term} from './dom.js';
 import {get, path, Problem} from './api.js';
-import {count, csv, plural, prettyJson, time} from './format.js';
+import {count, csv, isJson, plural, prettyJson, time} from './format.js';
 import {download} from './dialog.js';
 import {problemText} from './problem.js';
 import {link} from './topics.js';
 import {copyButton} from './command.js';
+import {coloured} from './json.js';
 import {produce} from './produce.js';
 
 /// How many messages a search finds before it asks whether to go on.
@@ -240,12 +241,17 @@ function withoutControls(text) {
   return text.replace(/[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]/g, control => '\\x' + control.charCodeAt(0).toString(16).padStart(2, '0'));
 }
 
+const LINE_LENGTH = 300;
+
+/// A list would take long to find out whether longer values are JSON.
+const MAX_COLOURED_IN_LINE = 10_000;
+
 /// The begin of a text, in one line.
 export function line(text, encoding) {
   if (text === null) return h('i', null, 'none');
   if (encoding === 'base64') return h('i', null, `binary, ${count(size(text))} bytes`);
   if (text === '') return h('i', null, 'empty');
-  return withoutControls(text.slice(0, 300));
+  return text.length <= MAX_COLOURED_IN_LINE && isJson(text) ? coloured(withoutControls(text), LINE_LENGTH) : withoutControls(text.slice(0, LINE_LENGTH));
 }
 
 function size(base64) {
@@ -263,7 +269,7 @@ export function all(topic, message) {
   const text = contents === null ? null : isBinary ? hex(contents) : prettyJson(contents);
   const headers = Object.entries(message.headers || {}).flatMap(([name, value]) =>
     (Array.isArray(value) ? value : [value]).map(one => [name, one]));
-  const value = h('pre', {tabindex: 0}, text === null ? h('i', null, 'none: it deletes the key in a compacted topic') : text.slice(0, MAX_SHOWN));
+  const value = h('pre', {tabindex: 0}, text === null ? h('i', null, 'none: it deletes the key in a compacted topic') : coloured(text, MAX_SHOWN));
   return [
     h('dl', null,
       term('Partition', message.partition), term('Offset', message.offset), term('Time', time(message.timestamp)),
@@ -271,7 +277,7 @@ export function all(topic, message) {
       headers.map(([name, one]) => [h('dt', null, name), h('dd', {class: 'text'}, one ?? h('i', null, 'none'))])),
     value,
     text !== null && text.length > MAX_SHOWN && h('button', {click: event => {
-      value.replaceChildren(text);
+      value.replaceChildren(coloured(text));
       event.target.remove();
     }}, `Show all ${count(text.length)} characters`),
     div('toolbar',

@@ -1,6 +1,6 @@
 // The nodes, their disks, the partitions that move between them, and the quorum that keeps the metadata.
 
-import {h, every, summaryLine, badge} from './dom.js';
+import {h, every, summaryLine, anchor, badge} from './dom.js';
 import {get} from './api.js';
 import {Table} from './table.js';
 import {bytes, count, duration} from './format.js';
@@ -15,7 +15,7 @@ export async function show(container, {signal, fail}) {
     key: node => String(node.id),
     empty: 'No nodes',
     columns: [
-      {name: 'Node', field: 'id', cell: node => `node ${node.id}`},
+      {name: 'Node', field: 'id', cell: node => anchor(`#/nodes/${node.id}`, `node ${node.id}`)},
       {name: 'State', field: 'state', cell: node => [
         h('span', {class: GOOD.includes(node.state) ? 'badge good' : node.state === 'drained' ? 'badge warn' : 'badge bad'},
           node.state === 'fenced' ? 'down (fenced)' : node.state),

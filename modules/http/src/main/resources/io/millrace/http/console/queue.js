@@ -9,6 +9,7 @@ import {link} from './topics.js';
 import {STATES, figure, lossBadge, oldest, queueLink, stallList} from './queues.js';
 import {delayedTab} from './delayed.js';
 import {deadLettersTab} from './dead-letters.js';
+import {groupCharts} from './flow.js';
 import {openPlan} from './plan.js';
 import {command} from './command.js';
 
@@ -37,11 +38,11 @@ export async function show(container, {parts, signal, fail}) {
       tile('Oldest', oldest(queue)));
     await update(queue);
   };
-  const update = TABS[tab][1](content, {name, signal, refresh});
+  const update = TABS[tab][1](content, {name, signal, fail, refresh});
   await every(5, signal, refresh, fail);
 }
 
-function overviewTab(content, {name, refresh}) {
+function overviewTab(content, {name, signal, fail, refresh}) {
   let latest;
   const settings = h('dl');
   const workers = new Table({
@@ -65,6 +66,7 @@ function overviewTab(content, {name, refresh}) {
     ],
   });
   content.append(
+    groupCharts(name, {signal, fail}),
     div('toolbar',
       button('Change the settings', () => latest && change(latest, refresh)),
       button('Purge the queue', () => purge(name, refresh), 'dangerous'),

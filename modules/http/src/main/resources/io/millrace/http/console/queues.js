@@ -5,6 +5,7 @@ import {get, send} from './api.js';
 import {PAGE_ROWS, Table, searchField, matches} from './table.js';
 import {count, duration} from './format.js';
 import {openDialog, field, select, numberInput, checkbox, nameField} from './dialog.js';
+import {Rates, rateColumns, trendColumn} from './metrics.js';
 import {note} from './note.js';
 
 /// The states of messages, by their fields.
@@ -14,6 +15,8 @@ export async function show(container, {signal, fail}) {
   const search = searchField('Filter by name');
   const missing = h('div', {class: 'error', role: 'alert'});
   let queues = [];
+  const rates = new Rates({signal, fail}, () => queues.length && update());
+  const ratesOf = queue => rates.groups.get(queue.name);
   const table = new Table({
     label: 'Queues',
     key: queue => queue.name,
@@ -26,6 +29,8 @@ export async function show(container, {signal, fail}) {
         ({name, number: true, wide: state === 'retrying' || state === 'delayed', field: state, format: figure})),
       {name: 'Oldest', number: true, field: 'oldest_age_ms', cell: oldest},
       {name: 'Workers', number: true, wide: true, field: 'worker_count', format: figure},
+      ...rateColumns(ratesOf),
+      trendColumn(ratesOf),
     ],
   });
   const update = () => table.update(queues.filter(queue => matches(queue.name, search)));

@@ -2,6 +2,7 @@
 
 import {h, div, every, replace, button, term, anchor, summaryLine} from './dom.js';
 import {get, getIfAllowed, path} from './api.js';
+import {coloured} from './json.js';
 import {prettyJson} from './format.js';
 import {copyButton} from './command.js';
 import {difference} from './diff.js';
@@ -35,7 +36,7 @@ export async function show(container, {parts, query, signal, fail}) {
         button('Change the compatibility', () => setLevel(subject, config.compatibilityLevel, refresh)),
         button('Delete the schema', () => removeSchema(schema, users.cloneNode(true)), 'dangerous'),
         copyButton(schema.schema)),
-      other ? changes([other, schema].sort((a, b) => a.version - b.version)) : h('pre', {tabindex: 0}, prettyJson(schema.schema)));
+      other ? changes([other, schema].sort((a, b) => a.version - b.version)) : h('pre', {tabindex: 0}, coloured(prettyJson(schema.schema))));
     replace(users, h('h2', null, 'Used by'), await usersOf(schema, signal));
   };
   await every(30, signal, refresh, fail);

@@ -4,6 +4,7 @@ import {h, replace} from './dom.js';
 import {get, path} from './api.js';
 import {bytes, count, plural, rate} from './format.js';
 import {MessageCount} from './message-count.js';
+import {PartitionRates} from './partition-rates.js';
 
 export class TopicSummary {
   constructor(name, {signal, fail}) {
@@ -13,17 +14,14 @@ export class TopicSummary {
     this.count = new MessageCount(signal);
     this.element = h('p', {class: 'summary figures'});
     this.conflicts = h('div');
-    this.previous = null;
-    this.perSecond = null;
+    this.rates = new PartitionRates();
     this.delayed = 0;
   }
 
   /// Shows the newest figures, and returns the description of the topic.
   async refresh() {
     const topic = this.topic = await get(path`topics/${this.name}`, {}, this.signal);
-    const now = {time: performance.now(), ends: topic.partitions.map(partition => partition.latest_offset)};
-    this.perSecond = this.previous && written(this.previous.ends, now.ends) / (now.time - this.previous.time) * 1000;
-    this.previous = now;
+    this.rates.update(topic, performance.now());
     await this.showAfter(Promise.all([this.count.update(topic), this.countDelayed()]));
     return topic;
   }
@@ -51,7 +49,7 @@ export class TopicSummary {
     replace(this.element, [
       source && `view of ${source}`, this.messages(), this.delayed > 0 && `${count(this.delayed)} delayed`,
       plural(topic.num_partitions, 'partition'), plural(topic.replication_factor, 'replica'),
-      topic.size_bytes !== null && bytes(topic.size_bytes), this.perSecond !== null && `${rate(this.perSecond)} messages/s`,
+      topic.size_bytes !== null && bytes(topic.size_bytes), this.rates.total !== null && `${rate(this.rates.total)} messages/s`,
       topic.owner && `owned by ${topic.owner}`,
       ...topic.held_by.map(held => `${plural(held.messages, 'message')} kept for ${held.group_id}`),
     ].filter(Boolean).map((figure, i) => [i > 0 && ' · ', h('span', null, figure)]));
@@ -68,9 +66,4 @@ export class TopicSummary {
         this.count.isRunning ? 'Counting' : 'Count')],
     ];
   }
-}
-
-/// The messages between two lists of ends. The end of a partition is null while its leader does not respond.
-function written(before, now) {
-  return now.reduce((sum, end, i) => sum + Math.max(0, (end ?? 0) - (before[i] ?? end ?? 0)), 0);
 }

@@ -1,6 +1,6 @@
-// One topic: its messages, consumers, partitions and settings.
+// One topic: its messages, traffic, consumers, partitions and settings.
 
-import {h, div, every, paragraph, button, heading, anchor, badge} from './dom.js';
+import {h, div, every, replace, paragraph, button, heading, anchor, badge, summaryLine} from './dom.js';
 import {get, send, path} from './api.js';
 import {why} from './why.js';
 import {Table, searchField, matches} from './table.js';
@@ -11,9 +11,13 @@ import {showMessages} from './messages.js';
 import {groupName, stateBadge} from './groups.js';
 import {showMoves} from './moves.js';
 import {TopicSummary} from './topic-summary.js';
+import {topicCharts} from './flow.js';
+import {perSecond} from './metrics.js';
 import {openPlan} from './plan.js';
 
-const TABS = {messages: 'Messages', consumers: 'Consumers', partitions: 'Partitions', settings: 'Settings', why: 'Why?'};
+const TABS = {messages: 'Messages', traffic: 'Traffic', consumers: 'Consumers', partitions: 'Partitions', settings: 'Settings', why: 'Why?'};
+
+const MAX_BUSY_PARTITIONS = 10;
 
 export async function show(container, context) {
   const {parts, signal, fail} = context;
@@ -31,6 +35,8 @@ export async function show(container, context) {
 
   if (tab === 'partitions') {
     await showPartitions(content, name, summary, context);
+  } else if (tab === 'traffic') {
+    await showTraffic(content, name, summary, context);
   } else if (tab === 'settings') {
     await showSettings(content, name, summary, context);
   } else {
@@ -38,6 +44,37 @@ export async function show(container, context) {
     await ({messages: showMessages, consumers: showConsumers, why: showWhy})[tab](content, name, context);
   }
 }
+
+async function showTraffic(content, name, summary, context) {
+  const {rates} = summary;
+  const rateOf = partition => rates.rates[partition.partition];
+  const share = partition => rateOf(partition) / rates.total;
+  const table = new Table({
+    label: 'Busiest partitions',
+    key: partition => String(partition.partition),
+    sortBy: 2,
+    descending: true,
+    columns: [
+      {name: 'Partition', number: true, field: 'partition'},
+      {name: 'Leader', number: true, field: 'leader', format: node => `node ${node}`},
+      rateColumn(rates),
+      {name: 'Share', cell: partition => [
+        h('meter', {class: 'share wide', value: share(partition).toFixed(2), 'aria-hidden': 'true'}), ` ${Math.round(share(partition) * 100)}\u00a0%`]},
+    ],
+  });
+  content.append(topicCharts(name, context), h('h2', null, 'Busiest partitions'), table.element,
+    summaryLine('A hot partition gets at least twice as many messages as the others on average, often because of one frequent key.'));
+  await every(5, context.signal, async () => {
+    const {partitions} = await summary.refresh();
+    replace(table.empty, rates.total === null ? 'Measuring…' : 'No partition grows at the moment.');
+    table.update(partitions.filter(rateOf).sort((a, b) => rateOf(b) - rateOf(a)).slice(0, MAX_BUSY_PARTITIONS));
+  }, context.fail);
+}
+
+const rateColumn = rates => ({
+  name: 'In', number: true, sort: ({partition}) => rates.rates[partition],
+  cell: ({partition}) => [rates.isHot(partition) && badge('hot', 'warn'), perSecond(rates.rates[partition])],
+});
 
 async function showWhy(content, name, {signal}) {
   const diagnosis = why('Check again', path`topics/${name}/why`, signal);
@@ -83,6 +120,7 @@ async function showPartitions(content, name, summary, context) {
       {name: 'Next offset', number: true, wide: true, field: 'latest_offset', format: count},
       {name: 'Messages', number: true, sort: messages, cell: partition => [summary.count.of(partition)?.isExact === false && '≤ ', count(messages(partition))]},
       {name: 'Size', number: true, wide: true, field: 'size_bytes', format: bytes},
+      rateColumn(summary.rates),
     ],
   });
   const splits = new Table({

@@ -1,12 +1,12 @@
 // The topics, with size and traffic.
 
-import {h, div, every, button, heading, anchor, badge} from './dom.js';
+import {h, div, every, replace, button, heading, anchor, badge} from './dom.js';
 import {get, send} from './api.js';
-import {Table, searchField, matches} from './table.js';
+import {PAGE_ROWS, Table, searchField, matches} from './table.js';
 import {bytes, count} from './format.js';
 import {openDialog, field, select, numberInput, nameField} from './dialog.js';
 import {note} from './note.js';
-import {topicRates} from './metrics.js';
+import {Rates, rateColumns, trendColumn} from './metrics.js';
 
 /// With more partitions, only the topics that the table has shown have a size.
 const MAX_MEASURED_PARTITIONS = 20_000;
@@ -18,10 +18,12 @@ export async function show(container, {query, signal, fail}) {
   const search = searchField('Filter by name', query.get('name'));
   const internal = h('input', {type: 'checkbox'});
   let topics = [];
-  let rates = null;
+  const rates = new Rates({signal, fail}, () => topics.length && update());
+  const ratesOf = topic => rates.topics.get(topic.name);
+  const counts = new Map();
   const sizes = new Map();
   const isLarge = () => countPartitions(topics) > MAX_MEASURED_PARTITIONS;
-  const hint = h('p', {class: 'summary', hidden: true}, 'Sizes are read page by page, so sorting by size covers the pages that you have seen.');
+  const hint = h('p', {class: 'summary'});
   const table = new Table({
     label: 'Topics',
     key: topic => topic.name,
@@ -31,21 +33,25 @@ export async function show(container, {query, signal, fail}) {
       {name: 'Name', field: 'name', cell: topic => [anchor(link(topic.name), topic.name), ' ', state(topic)]},
       {name: 'Partitions', number: true, field: 'num_partitions', format: count},
       {name: 'Replicas', number: true, wide: true, field: 'replication_factor', format: count},
+      {name: 'Messages', number: true, sort: topic => counts.get(topic.name), format: count},
       {name: 'Size', number: true, sort: topic => sizes.get(topic.name), format: bytes},
-      {name: 'In', number: true, sort: topic => rates?.[topic.name]?.in ?? 0, cell: topic => perSecond(rates, topic.name, 'in')},
-      {name: 'Out', number: true, wide: true, sort: topic => rates?.[topic.name]?.out ?? 0, cell: topic => perSecond(rates, topic.name, 'out')},
+      ...rateColumns(ratesOf),
+      {name: 'Bytes in', number: true, wide: true, sort: topic => ratesOf(topic)?.bytes_in_per_second, format: size => Number.isFinite(size) ? `${bytes(size)}/s` : '–'},
+      trendColumn(ratesOf),
     ],
   });
   const update = () => {
     table.update(topics.filter(topic => matches(topic.name, search) && (internal.checked || !isInternal(topic))));
   };
   const measure = async selection => {
-    for (const topic of (await get('topics', selection, signal)).topics) sizes.set(topic.name, topic.size_bytes);
+    for (const topic of (await get('topics', selection, signal)).topics) {
+      if (selection.sizes) sizes.set(topic.name, topic.size_bytes);
+      if (selection.counts) counts.set(topic.name, topic.max_messages);
+    }
   };
   const measurePage = async () => {
-    if (!isLarge()) return;
     const names = table.visible.map(topic => topic.name);
-    while (names.length) await measure({names: names.splice(0, NAMES_PER_REQUEST).join(',')});
+    while (names.length) await measure({names: names.splice(0, NAMES_PER_REQUEST).join(','), sizes: isLarge(), counts: true});
     update();
   };
   for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
@@ -54,9 +60,10 @@ export async function show(container, {query, signal, fail}) {
     div('filters', search, h('label', null, internal, ' Internal topics')),
     table.element, hint);
   await every(5, signal, async () => {
-    [topics, rates] = await Promise.all([listTopics(signal), topicRates(signal)]);
-    hint.hidden = !isLarge();
-    if (!isLarge()) await measure({});
+    topics = await listTopics(signal);
+    replace(hint, topics.length > 0 && 'The number of messages is an upper bound: compaction, transactions and delays leave offsets without a message.',
+      topics.length > PAGE_ROWS && ` ${isLarge() ? 'Messages and sizes' : 'Messages'} are read page by page, so sorting by them covers the pages that you have seen.`);
+    if (!isLarge()) await measure({sizes: true});
     update();
     await measurePage();
   }, fail);
@@ -72,10 +79,6 @@ export function link(topic, page = '') {
 /// Kafka's clients take the topic of the schema registry for an ordinary topic.
 export function isInternal(topic) {
   return topic.internal || topic.name === '_schemas';
-}
-
-function perSecond(rates, topic, direction) {
-  return rates ? bytes(rates[topic]?.[direction] ?? 0) + '/s' : '–';
 }
 
 function state(topic) {

@@ -2,6 +2,7 @@ package io.millrace.http.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.http.flow.FlowHistory;
 import io.millrace.http.rest.message.RecordCodecs;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.metrics.SampledMetrics;
@@ -31,6 +32,11 @@ class ApiDescriptionTest {
             "\\b(?:field|optionalField|nullField|jsonField|base64Field|startObject|startArray)\\(\\s*\"(\\w+)\"");
 
     private static final SampledMetrics NOTHING_MEASURED = new SampledMetrics() {
+        @Override
+        public FlowHistory flows() {
+            return new FlowHistory(0);
+        }
+
         @Override
         public List<String> series() {
             return List.of();

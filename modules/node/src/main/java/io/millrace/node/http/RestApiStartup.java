@@ -131,6 +131,7 @@ public final class RestApiStartup {
     /// @param metrics what this node has measured
     public RestApi restApi(KafkaSessions sessions, PrometheusMetrics metrics, SchemaStore schemas) {
         schemas.countIn(metrics.sharedHeap());
+        metrics.recordFlows(peers.quorum()::image);
         var node = nodeSession("new records", "");
         var rules = AccessSettings.rules(config.values());
         return new RestApi(

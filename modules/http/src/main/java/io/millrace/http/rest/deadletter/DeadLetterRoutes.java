@@ -24,7 +24,7 @@ import java.util.Set;
 /// `/api/v1/dlq`: shows and deletes dead letters. [RedriveRoute] sends them back.
 public final class DeadLetterRoutes {
 
-    public static final Set<String> PARAMETERS = Set.of("reason", "source", "group", "until", "max");
+    public static final Set<String> PARAMETERS = Set.of("reason", "source", "group", "until", "max", "as_text");
 
     private static final String PURGE_EXAMPLE =
             "for example {\"redriven\": true, \"until\": \"2026-12-24T18:00:00Z\", \"dry_run\": true}";
@@ -60,6 +60,7 @@ public final class DeadLetterRoutes {
                 request.query().get("group"),
                 until.isEmpty() ? Long.MAX_VALUE : RequestTime.parse("until", until.get()));
         long max = request.number("max", 100, 1, MAX_MESSAGES);
+        boolean mayBeJson = !request.flag("as_text", false);
         var budget = ReadBudget.current();
         budget.expect(ReadBudget.Use.COLLECT);
         var listing = scan(request).list(selection::selects, max, MAX_BYTES);
@@ -68,12 +69,12 @@ public final class DeadLetterRoutes {
                 .sum());
         return RestResponse.ofMessages(out -> {
             out.startObject().field("topic", topic).startArray("dead_letters");
-            for (var letter : listing.letters()) write(topic, letter, listing.knowsStates(), out);
+            for (var letter : listing.letters()) write(topic, letter, listing.knowsStates(), mayBeJson, out);
             out.endArray().field("more", listing.hasMore()).endObject();
         });
     }
 
-    private static void write(String topic, DeadLetter letter, boolean knowsState, JsonOutput out) {
+    private static void write(String topic, DeadLetter letter, boolean knowsState, boolean mayBeJson, JsonOutput out) {
         out.startObject().field("state", knowsState ? letter.state().toString() : null);
         var origin = letter.origin();
         if (origin != null) {
@@ -87,7 +88,8 @@ public final class DeadLetterRoutes {
                     .optionalField("deliveries", known(origin.deliveryCount()))
                     .field("reason", origin.reason());
         }
-        MessageWriter.write(topic, StoredMessage.of(letter.partition(), letter.record()), out.name("message"));
+        MessageWriter.write(
+                topic, StoredMessage.of(letter.partition(), letter.record()), mayBeJson, out.name("message"));
         out.endObject();
     }
 

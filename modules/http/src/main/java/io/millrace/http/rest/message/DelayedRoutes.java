@@ -17,7 +17,7 @@ import org.apache.kafka.common.Uuid;
 
 /// `/api/v1/topics/{topic}/delayed`: counts, lists and purges the delayed messages that wait.
 public final class DelayedRoutes {
-    public static final Set<String> PARAMETERS = Set.of("after", "max");
+    public static final Set<String> PARAMETERS = Set.of("after", "max", "as_text");
 
     private static final int DEFAULT_MAX = 100;
 
@@ -38,6 +38,7 @@ public final class DelayedRoutes {
 
     /// `GET topics/{topic}/delayed/messages`
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
+        boolean mayBeJson = !request.flag("as_text", false);
         var topic = request.parameter("topic");
         int max = (int) request.number("max", DEFAULT_MAX, 1, DelayedQuery.Page.MAX_RECORDS);
         var listed = DelayedRecordQueries.of(request.kafka())
@@ -47,7 +48,7 @@ public final class DelayedRoutes {
             for (var delayed : listed.records()) {
                 var position = delayed.position();
                 out.startObject().field("due", position.dueMs()).field("partition", position.partition());
-                MessageWriter.writeContent(StoredMessage.of(position.partition(), delayed.record()), true, out);
+                MessageWriter.writeContent(StoredMessage.of(position.partition(), delayed.record()), mayBeJson, out);
                 out.field("omitted", delayed.isOmitted()).endObject();
             }
             out.endArray()

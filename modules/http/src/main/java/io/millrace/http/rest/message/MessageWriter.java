@@ -39,7 +39,7 @@ public final class MessageWriter {
     }
 
     /// @param mayBeJson whether a value that is JSON stands as it is; else it is a string like other text
-    static void write(String topic, StoredMessage message, boolean mayBeJson, JsonOutput out) {
+    public static void write(String topic, StoredMessage message, boolean mayBeJson, JsonOutput out) {
         writeFields(topic, message, mayBeJson, out.startObject());
         out.endObject();
     }

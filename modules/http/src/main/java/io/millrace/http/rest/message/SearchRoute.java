@@ -52,6 +52,7 @@ public final class SearchRoute implements Route {
             "order",
             "offset",
             "max",
+            "raw",
             "timeout");
 
     private static final int DEFAULT_MAX = 100;
@@ -80,6 +81,7 @@ public final class SearchRoute implements Route {
                 time(request, "until", Long.MAX_VALUE),
                 field(request));
         var timeout = Duration.ofMillis(request.millis("timeout", 0, MAX_TIMEOUT_MS));
+        boolean isRaw = request.flag("raw", false);
         var budget = ReadBudget.current();
         budget.skipTooLarge();
         budget.expect(ReadBudget.Use.COLLECT);
@@ -90,7 +92,10 @@ public final class SearchRoute implements Route {
         var decoded = MessageDecoding.of(request, decoder).decode(topic.name(), result.messages());
         return RestResponse.ofMessages(out -> {
             out.startObject().startArray("messages");
-            for (var message : result.messages()) MessageWriter.write(topic.name(), message, false, out);
+            for (var message : result.messages()) {
+                if (isRaw) RawMessageWriter.write(topic.name(), message, out);
+                else MessageWriter.write(topic.name(), message, false, out);
+            }
             out.endArray().startObject("next_offsets");
             result.next().forEach((partition, offset) -> out.field(partition.toString(), offset));
             out.endObject();

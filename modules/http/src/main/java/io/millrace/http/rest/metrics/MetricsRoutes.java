@@ -25,7 +25,7 @@ public final class MetricsRoutes {
 
     private static final int MAX_HOURS = 24;
 
-    /// The requests between nodes: a letter, for the history with the number of hours.
+    /// The requests between nodes: a letter, for the history with the number of hours. See also [FlowQuery].
     private static final String HISTORY = "h";
 
     private static final String TOPICS = "t";
@@ -73,7 +73,8 @@ public final class MetricsRoutes {
 
     /// What this node has measured, for another node or for a client.
     public ByteBuffer read(ByteBuffer request) {
-        return UTF_8.encode(read(UTF_8.decode(request).toString()));
+        var text = UTF_8.decode(request).toString();
+        return FlowQuery.isQuery(text) ? new FlowQuery(text).answer(own.flows()).encode() : UTF_8.encode(read(text));
     }
 
     /// The fields of a JSON object.

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.metrics;
 
+import io.millrace.http.flow.FlowHistory;
 import java.nio.FloatBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -22,4 +23,7 @@ public interface SampledMetrics {
 
     /// The topics with the most traffic now.
     List<TopicTraffic> traffic();
+
+    /// The last hour of each topic and group.
+    FlowHistory flows();
 }

@@ -1,11 +1,13 @@
 package io.millrace.http.rest.topic;
 
 import io.millrace.client.FieldNames;
+import io.millrace.client.KafkaSession;
 import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.config.Owners;
 import io.millrace.client.config.Setting;
 import io.millrace.client.topic.KeyWriters;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.ListPage;
@@ -17,7 +19,9 @@ import io.millrace.json.JsonOutput;
 import io.millrace.model.owner.OwnedObject;
 import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
@@ -26,7 +30,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 /// `GET /api/v1/topics` and `GET /api/v1/topics/{topic}`: the topics with their partitions, sizes and settings.
 public final class TopicRoutes {
 
-    public static final Set<String> LIST_PARAMETERS = Set.of("after", "max", "names", "sizes");
+    public static final Set<String> LIST_PARAMETERS = Set.of("after", "max", "names", "sizes", "counts");
 
     private TopicRoutes() {}
 
@@ -39,7 +43,11 @@ public final class TopicRoutes {
                 ? TopicMetadata.among(kafka, List.of(names.get().split(",", -1)))
                 : TopicMetadata.overview(kafka);
         var page = ListPage.of(request, all, MetadataResponseTopic::name);
-        var sizes = PartitionSizes.of(kafka, wantsSizes ? TopicMetadata.complete(kafka, page.items()) : List.of());
+        boolean wantsCounts = request.flag("counts", false);
+        List<MetadataResponseTopic> complete =
+                wantsSizes || wantsCounts ? TopicMetadata.complete(kafka, page.items()) : List.of();
+        var sizes = PartitionSizes.of(kafka, wantsSizes ? complete : List.of());
+        var counts = countOffsets(kafka, wantsCounts ? complete : List.of());
         return RestResponse.json(200, out -> {
             out.startObject().startArray("topics");
             for (var topic : page.items()) {
@@ -47,11 +55,30 @@ public final class TopicRoutes {
                 var health = PartitionHealth.ofMetadata(topic.partitions());
                 out.field("offline_partitions", health.offline())
                         .field("under_replicated_partitions", health.underReplicated())
-                        .optionalField("size_bytes", sizes.ofTopic(topic.name()))
-                        .endObject();
+                        .optionalField("size_bytes", sizes.ofTopic(topic.name()));
+                if (wantsCounts) out.optionalField("max_messages", Optional.ofNullable(counts.get(topic.name())));
+                out.endObject();
             }
             page.endObject(out.endArray());
         });
+    }
+
+    /// The number of offsets in each topic. Views are left out, and so are topics with a leader that does not
+    /// respond.
+    private static Map<String, Long> countOffsets(KafkaSession kafka, List<MetadataResponseTopic> topics)
+            throws IOException, InterruptedException {
+        var stored = topics.stream()
+                .filter(topic -> kafka.image().view(topic.name()).isEmpty())
+                .toList();
+        var partitions = TopicMetadata.partitions(stored).keySet();
+        if (partitions.isEmpty()) return Map.of();
+        var firsts = new PartitionOffsets(kafka).findReachable(partitions, OffsetLookup.EARLIEST);
+        var ends = new PartitionOffsets(kafka).findReachable(firsts.keySet(), OffsetLookup.LATEST);
+        var counts = new HashMap<String, Long>();
+        ends.forEach((partition, end) ->
+                counts.merge(partition.topic(), Math.max(0, end - firsts.getOrDefault(partition, end)), Long::sum));
+        for (var partition : partitions) if (!ends.containsKey(partition)) counts.remove(partition.topic());
+        return counts;
     }
 
     /// `GET topics/{topic}`: a topic with its partitions and settings.
