@@ -14,8 +14,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
@@ -60,6 +62,18 @@ public record GroupCatalog(
     /// Asks every node that is up, once.
     public static GroupCatalog readAvailable(RequestSender kafka) throws IOException, InterruptedException {
         return ask(kafka, new ListGroupsRequestData());
+    }
+
+    /// The names of the groups that the user may describe, sorted. A user who may describe the cluster can list all
+    /// groups, but is told the coordinators only of these.
+    public Set<String> describable(RequestSender kafka) throws IOException, InterruptedException {
+        var allowed = new TreeSet<String>();
+        if (groups.isEmpty()) return allowed;
+        var request = new FindCoordinatorRequestData()
+                .setCoordinatorKeys(groups.stream().map(ListedGroup::groupId).toList());
+        for (var found : kafka.send(Call.of(request)).coordinators())
+            if (found.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code()) allowed.add(found.key());
+        return allowed;
     }
 
     private static GroupCatalog ask(RequestSender kafka, ListGroupsRequestData request)

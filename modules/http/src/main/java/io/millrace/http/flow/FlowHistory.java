@@ -38,7 +38,7 @@ public final class FlowHistory {
     private static final int HEAP_DIVISOR = 128;
     private static final long MAX_BUDGET_BYTES = 32 << 20;
 
-    /// An event loop encodes a report. So only this many series have more than their recent samples in it.
+    /// Only this many series of a report have more than their recent samples, which is about a megabyte.
     private static final int MAX_HOURS_PER_REPORT = 200;
 
     /// The counters of a topic on this node.

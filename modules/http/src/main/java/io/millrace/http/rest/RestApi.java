@@ -68,6 +68,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -241,11 +242,21 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         return released;
     }
 
-    /// What this node has measured, for another node. Takes no longer than a few milliseconds.
+    /// What this node has measured, for another node. Does not block: with thousands of topics it takes too long
+    /// for an event loop.
     ///
     /// @param request as the other node has sent it with `NodeMetrics.read`
-    public ByteBuffer readMetrics(ByteBuffer request) {
-        return metrics.read(request);
+    /// @param onRead  called on another thread; without bytes if reading has failed
+    public void readMetrics(ByteBuffer request, Consumer<ByteBuffer> onRead) {
+        Thread.ofVirtual().name("metrics for another node").start(() -> {
+            var response = ByteBuffer.allocate(0);
+            try {
+                response = metrics.read(request);
+            } catch (RuntimeException e) {
+                LOG.error("the metrics for another node cannot be read", e);
+            }
+            onRead.accept(response);
+        });
     }
 
     /// The members of share groups leave, and their requests are refused. Other requests are still served.

@@ -33,7 +33,7 @@ public final class HttpMetrics implements NodeMetrics {
                     .sendFromAnyThread(PeerApi.SAMPLED_METRICS, request, TIMEOUT)
                     .get();
             return switch (result) {
-                case RpcResult.Response response -> Optional.of(response.body());
+                case RpcResult.Response response -> Optional.of(response.body()).filter(ByteBuffer::hasRemaining);
                 case RpcResult.Failed _ -> Optional.empty();
             };
         } catch (ExecutionException e) {
@@ -43,6 +43,12 @@ public final class HttpMetrics implements NodeMetrics {
 
     /// Handles the requests of other nodes.
     public static PeerHandler handler(RestApi api) {
-        return (_, body) -> Promise.completed(api.readMetrics(body));
+        return (caller, body) -> {
+            var promise = new Promise<ByteBuffer>();
+            var loop = caller.connection().loop();
+            var request = ByteBuffer.allocate(body.remaining()).put(body).flip();
+            api.readMetrics(request, response -> loop.execute(() -> promise.complete(response)));
+            return promise;
+        };
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.http.rest.metrics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toSet;
 
-import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.UnansweredException;
@@ -33,12 +32,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeSet;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.Predicate;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.apache.kafka.common.protocol.Errors;
 
 /// The records that go into and out of topics and groups, and their backlog: now, and in the last hour. A figure
 /// includes only the topics and groups that the user may describe.
@@ -60,7 +55,7 @@ public final class FlowRoutes {
         var kafka = request.kafka();
         var topics = visibleTopics(kafka);
         var catalog = GroupCatalog.readAvailable(kafka);
-        var groups = describable(kafka, catalog);
+        var groups = catalog.describable(kafka);
         var inTopics = isIn(topics);
         var flows = collect(kafka, FlowQuery.recent(), catalog.silentNodes(), inTopics.and(isOf(groups)));
         boolean seesAllTopics = seesAll(kafka, topics);
@@ -84,7 +79,7 @@ public final class FlowRoutes {
                 .readableTopic(id)
                 .orElseThrow(() -> new UnansweredException("the topic was deleted a moment ago"));
         var catalog = GroupCatalog.readAvailable(kafka);
-        var flows = collect(kafka, FlowQuery.ofTopic(id), catalog.silentNodes(), isOf(describable(kafka, catalog)));
+        var flows = collect(kafka, FlowQuery.ofTopic(id), catalog.silentNodes(), isOf(catalog.describable(kafka)));
         var found = ofTopic(kafka, flows, topic);
         return RestResponse.json(200, out -> {
             writeTopic(topic.name(), found, out.startObject());
@@ -152,19 +147,6 @@ public final class FlowRoutes {
 
     private static boolean seesAll(KafkaSession kafka, List<Topic> visible) {
         return visible.size() >= kafka.image().readableTopics().size();
-    }
-
-    /// A user who may describe the cluster can list all groups. Only a user who may describe a group is told its
-    /// coordinator.
-    private static Set<String> describable(KafkaSession kafka, GroupCatalog catalog)
-            throws IOException, InterruptedException {
-        var groups = new TreeSet<String>();
-        if (catalog.groups().isEmpty()) return groups;
-        var listed = catalog.groups().stream().map(ListedGroup::groupId).toList();
-        for (var found : kafka.send(Call.of(new FindCoordinatorRequestData().setCoordinatorKeys(listed)))
-                .coordinators())
-            if (found.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code()) groups.add(found.key());
-        return groups;
     }
 
     private static Predicate<FlowKey> isIn(Collection<Topic> topics) {
