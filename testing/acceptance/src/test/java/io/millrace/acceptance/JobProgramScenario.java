@@ -56,6 +56,13 @@ class JobProgramScenario {
     }
 
     @Test
+    void aDecodedJobKeepsItsNumberOfDeliveries() throws IOException {
+        produce("{\"value\": 1}");
+        work("echo $MILLRACE_JOB_DELIVERY > log", "--decode").exits(ExitCode.OK);
+        assertEquals(List.of("1"), log());
+    }
+
+    @Test
     void aJobThatFailsIsRetriedAndBecomesADeadLetter() throws IOException {
         produce("{\"value\": \"%s\"}".formatted("unread".repeat(100_000)));
         var failed = work("echo $MILLRACE_JOB_DELIVERY >> log; exit 3").exits(ExitCode.FAILED);

@@ -37,7 +37,8 @@ record RecordDecoding(
                 key,
                 value,
                 record.headers(),
-                record.leaderEpoch());
+                record.leaderEpoch(),
+                record.deliveryCount());
     }
 
     private byte @Nullable [] decode(RecordPart part, byte @Nullable [] data, Headers headers) {
