@@ -6,12 +6,14 @@ import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.TimeText;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -20,6 +22,8 @@ import picocli.CommandLine.Option;
 
 /// The options of `produce` for records that are delivered later.
 public final class DelayOptions {
+
+    private static final Pattern ISO_TIME = Pattern.compile("(?i)[\\d-]+T[\\d:.]+(Z|[+-]\\d\\d(:\\d\\d)?)");
 
     @Option(
             names = "--delay",
@@ -42,11 +46,16 @@ public final class DelayOptions {
     Header header() throws CommandException {
         if (delay != null && at != null) throw CommandException.usage("--delay and --at cannot be mixed");
         var name = delay == null ? DueTime.AT : DueTime.AFTER;
-        var value = (delay == null ? String.valueOf(at) : toMillis(delay)).getBytes(StandardCharsets.UTF_8);
+        var value = (delay == null ? toIso(String.valueOf(at)) : toMillis(delay)).getBytes(StandardCharsets.UTF_8);
         var record = new LogRecord(-1, -1, null, null, List.of(new LogRecord.Header(name, ByteBuffer.wrap(value))));
         if (DueTime.of(record, 0, System.currentTimeMillis()) instanceof DueTime.Invalid(var reason))
             throw CommandException.usage((delay == null ? "--at: " : "--delay: ") + reason);
         return new RecordHeader(name, value);
+    }
+
+    /// Older nodes read only ISO 8601 in the header. A time in that form is sent as it was typed.
+    private static String toIso(String time) {
+        return ISO_TIME.matcher(time).matches() ? time : TimeText.toIso(time);
     }
 
     private static String toMillis(String duration) throws CommandException {
