@@ -47,10 +47,13 @@ record StatusScreen(CommandContext context, ClusterStatus status, long nowMs) {
 
     private String health() {
         var health = status.health();
-        if (health == ClusterStatus.Health.UNKNOWN) return "unknown, but no problem in what you may see";
+        if (health == ClusterStatus.Health.UNKNOWN && status.state().quorum().isEmpty())
+            return "unknown, but no problem in what you may see";
         var summaries = new ArrayList<>(
                 status.problems().stream().map(ClusterProblem::summary).toList());
         if (!status.storageProblems().isEmpty()) summaries.add("the object store has a problem");
+        if (health == ClusterStatus.Health.UNKNOWN)
+            summaries.addFirst("the object store could not be checked on every node");
         if (summaries.isEmpty()) return health.format();
         var shown = summaries.stream().limit(MAX_ROWS).toList();
         var rest = summaries.size() > MAX_ROWS ? "; and %d more".formatted(summaries.size() - MAX_ROWS) : "";

@@ -35,7 +35,8 @@ public record ClusterStatus(
         DEGRADED,
         /// There is no controller, or a partition has no leader.
         UNAVAILABLE,
-        /// No problem was found, but the user may not see the disks and the controller.
+        /// No problem was found, but the user may not see the disks and the controller, or a node has not said
+        /// whether it can use the object store.
         UNKNOWN;
 
         /// For example `healthy`.
@@ -56,7 +57,10 @@ public record ClusterStatus(
         var kinds = problems.stream().map(ClusterProblem::kind).toList();
         if (kinds.stream().anyMatch(OUTAGES::contains)) return Health.UNAVAILABLE;
         if (!MAINTENANCE.containsAll(kinds) || !storageProblems().isEmpty()) return Health.DEGRADED;
-        return state.quorum().isPresent() ? Health.HEALTHY : Health.UNKNOWN;
+        boolean isChecked = state.quorum().isPresent()
+                && storage != null
+                && storage.silentNodes().isEmpty();
+        return isChecked ? Health.HEALTHY : Health.UNKNOWN;
     }
 
     /// One sentence for each reason why nodes cannot use the object store.

@@ -74,6 +74,8 @@ public final class StatusSurvey {
         boolean hasController =
                 state.quorum().flatMap(ClusterState.Quorum::leader).isPresent();
         var tolerance = hasController ? ClusterState.describeTolerance(kafka).orElse(null) : null;
+        if (hasController && tolerance == null)
+            gaps.add("What the cluster would survive is unknown: the node is too old to tell, or has not responded.");
         var traffic = find("The traffic is", this::traffic);
         var storage = find("The backup is", this::storage);
         var catalog = find("Groups and queues are", () -> catalog(state));
@@ -104,6 +106,7 @@ public final class StatusSurvey {
     private StorageStatus storage() throws IOException, InterruptedException {
         var storage = new StorageRequests(kafka).status();
         if (storage.nodes().isEmpty()) throw new UnansweredException("no node reports on its object store");
+        for (int node : storage.silentNodes()) gaps.add("Node %d does not report on its object store.".formatted(node));
         return storage;
     }
 
