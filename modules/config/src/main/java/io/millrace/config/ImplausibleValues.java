@@ -45,7 +45,7 @@ public final class ImplausibleValues {
 
     private ImplausibleValues() {}
 
-    /// The warnings for the settings of a new topic, as parts of sentences.
+    /// The warnings for the settings of a topic, as parts of sentences.
     ///
     /// @param typed the values as the user wrote them, because a unit shows what was meant
     public static List<String> ofTopic(String topic, Map<String, ? extends @Nullable String> typed) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Times and sizes take units wherever people type them, and new topics with implausible values get warnings.
+/// Times and sizes take units wherever people type them, and implausible values get warnings.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka takes no units")
 @Tag("full")
@@ -72,6 +72,22 @@ class UnitsScenario {
                 run(0, "queue create @.q --keep-dead 30").err());
         var created = http(201, "POST", "topics", "{'name': '@.http', 'config': {'retention.bytes': 10}}");
         assertContains("write retention.bytes=10GiB", created.at("/warnings/0"));
+    }
+
+    @Test
+    void aChangeToAnImplausibleValueGetsAWarningThoughTheTopicIsEmpty() {
+        run(0, "topic create @");
+        for (var command : List.of("topic alter @ --config ", "config set --topic @ ")) {
+            assertContains(
+                    "write retention.ms=7d", run(0, command + "retention.ms=7").err());
+            assertFalse(run(0, command + "retention.ms=7ms").err().contains("warning"));
+        }
+        var changed = http(200, "PATCH", "topics/@", "{'config': {'retention.ms': 30}}");
+        assertContains("write retention.ms=30d", changed.at("/warnings/0"));
+        assertContains(
+                "write log.retention.ms=7d",
+                run(0, "config set log.retention.ms=7 --broker default --dry-run")
+                        .err());
     }
 
     @Test

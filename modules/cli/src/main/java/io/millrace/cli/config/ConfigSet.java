@@ -46,8 +46,9 @@ final class ConfigSet extends AdminCommand {
     public int execute() throws Exception {
         var resource = target.resolve(kafka());
         var plain = TypedSettings.toPlain(resource.type(), resource.name(), settings);
-        if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), plain)), confirmation))
-            return ExitCode.OK;
+        var plan = Plan.of(new ChangeSettings(resource.type(), resource.name(), plain))
+                .then(TypedSettings.warnings(resource.type(), resource.name(), settings));
+        if (!dryRun.run(this, plan, confirmation)) return ExitCode.OK;
         if (json) {
             print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", plain));
         } else {

@@ -120,7 +120,8 @@ final class TopicAlter extends AdminCommand {
         for (var setting : unset)
             if (config.put(setting, null) != null)
                 throw CommandException.failed(setting + " is both set and unset", null);
-        var plan = TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config), keepsOrder);
+        var plan = TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config), keepsOrder)
+                .then(TypedSettings.warnings(ConfigResource.Type.TOPIC, name, settings));
         if (!dryRun.run(this, plan, confirmation)) return ExitCode.OK;
         if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(kafka(), name), Set.of()));
         boolean isInOrder =

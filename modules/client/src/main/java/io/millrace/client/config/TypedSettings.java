@@ -1,9 +1,13 @@
 package io.millrace.client.config;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.plan.Plan;
+import io.millrace.config.ImplausibleValues;
 import io.millrace.config.SettingRegistry;
 import io.millrace.config.SettingRegistry.Scope;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
@@ -35,6 +39,20 @@ public final class TypedSettings {
             }
         }
         return plain;
+    }
+
+    /// A plan without steps that warns of the values that seem to lack their unit. The costs of a change do not
+    /// show those while a topic is still empty.
+    public static Plan warnings(ConfigResource.Type kind, String name, Map<String, ? extends @Nullable String> typed) {
+        var warnings = new ArrayList<String>();
+        if (kind == ConfigResource.Type.TOPIC) warnings.addAll(ImplausibleValues.ofTopic(name, typed));
+        if (kind == ConfigResource.Type.BROKER) {
+            for (var setting : typed.keySet()) {
+                var text = typed.get(setting);
+                if (text != null) ImplausibleValues.ofServer(setting, text).ifPresent(warnings::add);
+            }
+        }
+        return new Plan(List.of(), warnings);
     }
 
     private static Scope scope(ConfigResource.Type kind) {

@@ -2,6 +2,7 @@ package io.millrace.http.rest.topic;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.config.Setting;
+import io.millrace.client.config.TypedSettings;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.DeleteRecords;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Creates, changes, empties and deletes topics, below `/api/v1/topics`.
@@ -42,7 +44,9 @@ public final class TopicChangeRoutes {
         var change = TopicBodies.parseChange(
                 request.parameter("topic"), request.body().array());
         var topic = change.topic().withPlainNumbers();
-        var plan = TopicChange.plan(request.kafka(), topic, change.keepsOrder());
+        var plan = TopicChange.plan(request.kafka(), topic, change.keepsOrder())
+                .then(TypedSettings.warnings(
+                        ConfigResource.Type.TOPIC, topic.name(), change.topic().config()));
         return DryRun.run(request, plan, _ -> changed(request.kafka(), topic.name(), plan.warnings(), 200));
     }
 
