@@ -2,9 +2,12 @@ package io.millrace.cli.csv;
 
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ErrorExplanation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +68,17 @@ public final class CsvOptions {
         var table = new CsvTable(lines, CsvHeader.find(lines, headerLine, keyColumn));
         table.check(notes);
         return table;
+    }
+
+    /// The same for a file, whose name begins each note and error.
+    public CsvTable read(Path file, Consumer<String> notes) throws CommandException {
+        try (var in = Files.newInputStream(file)) {
+            return read(in, text -> notes.accept(file + ": " + text));
+        } catch (IOException e) {
+            throw ErrorExplanation.ofFile(e, file);
+        } catch (CommandException e) {
+            throw CommandException.usage(file + ": " + e.getMessage(), e.hint(), e);
+        }
     }
 
     private CsvLines split(String text) throws CommandException {

@@ -16,13 +16,14 @@ import io.millrace.cli.query.TopicCheck;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaEncoder;
+import io.millrace.client.LimitedSender;
+import io.millrace.client.UnansweredException;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.config.SpellingSuggestion;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ public final class Produce extends CliCommand {
 
     /// How much longer than its delivery timeout the producer may take to report failed records.
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+
+    /// A frozen node holds up the records for no longer, if the lookup of their topic is only for a note.
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
     @Mixin
     private final ConnectionOptions connectionOptions = new ConnectionOptions();
@@ -211,14 +215,15 @@ public final class Produce extends CliCommand {
         boolean needsCheck = (isStandardInput && isParsed) || delays.isSet() || (wanted != null && wanted != 0);
         try (var admin = connectionOptions.admin(context())) {
             var kafka = ClusterAdmin.kafka(admin);
-            if (!PlannedTopic.isMissing(kafka, topic)) return Optional.empty();
+            var lookup = needsCheck ? kafka : new LimitedSender(kafka, LOOKUP_TIMEOUT);
+            if (!PlannedTopic.isMissing(lookup, topic)) return Optional.empty();
             if (needsCheck) checkForNewTopic(PlannedTopic.find(kafka, topic).orElse(null), input);
             var similar = SpellingSuggestion.suggestWord(topic, TopicQueries.topicNames(kafka));
             return Optional.of("created topic %s, which did not exist".formatted(topic)
                     + similar.map(name -> "; did you mean " + name + "?").orElse(""));
-        } catch (RetriableException e) {
+        } catch (RetriableException | UnansweredException e) {
             if (needsCheck) throw e;
-            return Optional.empty(); // the producer waits for such a topic, and reports the error if it lasts
+            return Optional.empty(); // the producer tries for itself, and reports the error if it lasts
         }
     }
 
@@ -327,20 +332,10 @@ public final class Produce extends CliCommand {
             if (files.isEmpty() && context().isInputTerminal())
                 note("a header, then one row per line; end with Ctrl-D");
             if (files.isEmpty()) tables.add(csv.read(context().in(), this::note));
-            for (var file : files) tables.add(readTable(file));
+            for (var file : files) tables.add(csv.read(file, this::note));
             if (schema != null || keySchema != null) new CsvSource(tables, parser).checkAll();
         }
         return new CsvSource(tables, parser);
-    }
-
-    private CsvTable readTable(Path file) throws CommandException {
-        try (var in = Files.newInputStream(file)) {
-            return csv.read(in, text -> note(file + ": " + text));
-        } catch (IOException e) {
-            throw ErrorExplanation.ofFile(e, file);
-        } catch (CommandException e) {
-            throw CommandException.usage(file + ": " + e.getMessage(), e.hint(), e);
-        }
     }
 
     /// The command line before picocli has replaced each `@FILE` by the words in the file.
