@@ -54,7 +54,7 @@ class FlowHistoryTest {
         HeapSize.assertAtMost(used + 2L * topicsAndGroups * 250, HeapSize.of(large.history), large.history);
         var recent = large.history.report(_ -> true, FlowHistory.RECENT_SAMPLES).entries();
         assertEquals(
-                2 * topicsAndGroups,
+                2L * topicsAndGroups,
                 recent.stream()
                         .filter(entry -> entry.get(0, FlowSeries.IN) == 5)
                         .count());
