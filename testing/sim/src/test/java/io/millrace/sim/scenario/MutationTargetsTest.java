@@ -28,6 +28,7 @@ class MutationTargetsTest {
                         GrowthMutationTest.mutations(),
                         LinkMutationTest.mutations(),
                         QueueMutationTest.mutations(),
+                        ReaderScenarioTest.mutations(),
                         ReassignmentMutationTest.reassignmentMutations(),
                         RemovalMutationTest.mutations(),
                         RestoreMutationTest.mutations(),
