@@ -151,7 +151,8 @@ final class PartitionLag {
     ///
     /// @param isCurrent whether the last measurement is from this round
     GroupPosition position(boolean isCurrent, long nowNs) {
-        long lag = isCurrent && !measurement.equals(Measurement.NO_LAG) ? measurement.records() : GroupPosition.UNKNOWN;
+        long records = unread == null ? measurement.records() : unreadRecords();
+        long lag = isCurrent && !measurement.equals(Measurement.NO_LAG) ? records : GroupPosition.UNKNOWN;
         if (key.isSum()) return new GroupPosition(key.group(), key.topic(), 0, 0, 0, lag, nowNs);
         long hash = (topicId.getLeastSignificantBits() | 1) * (partition + 1L);
         return new GroupPosition(
@@ -244,14 +245,22 @@ final class PartitionLag {
     void updateUnread(LogConfig config, long nowMs) {
         gauges.setDeleted(deleted.count(firstUnread));
         if (measurement.equals(Measurement.NO_LAG)) return;
-        long next = unread == null ? measurement.firstUncommitted() : unread.next();
-        long end = measurement.log().end();
-        ofUnread.update(next, end, nowMs);
-        long count = Math.clamp(end - next, 0, measurement.records());
+        long next = nextToRead();
+        ofUnread.update(next, measurement.log().end(), nowMs);
+        long count = unreadRecords();
         long ageMs = count == 0 ? 0 : unreadAgeMs(next, nowMs);
         gauges.setRecords(count, measurement.records());
         gauges.setSeconds(ageMs / 1000, seconds.get());
         gauges.setUsage(new Measurement(next, count, measurement.log(), measurement.logBytes()), ageMs, config);
+    }
+
+    /// The lag without the offsets at its start that have nothing to read, such as transaction markers.
+    private long unreadRecords() {
+        return Math.clamp(measurement.log().end() - nextToRead(), 0, measurement.records());
+    }
+
+    private long nextToRead() {
+        return unread == null ? measurement.firstUncommitted() : unread.next();
     }
 
     /// By the record's timestamp, as far as that can be the time of its arrival.

@@ -42,6 +42,7 @@ class UnreadGaugesTest extends LagMonitorFixture {
         assertEquals(0, value(UNREAD, "g", 0));
         assertEquals(0, value("millrace_group_unread_seconds", "g", 0));
         assertEquals(0, fixture.metrics.gauges(USED));
+        assertEquals(0, fixture.metrics.groupPositions().getFirst().lag(), "the console shows no backlog");
     }
 
     @Test

@@ -7,7 +7,8 @@ package io.millrace.model.metrics;
 /// @param ends       the sum of the high watermarks; 0 if `topic` is empty
 /// @param finished   the sum of the committed offsets, and of what a share group has finished beyond them; 0 if
 ///                   `topic` is empty
-/// @param lag        in records; [#UNKNOWN] if a leader has not answered, and then the sums mean nothing
+/// @param lag        in offsets, from the next record that there is to read; [#UNKNOWN] if a leader has not
+///                   answered, and then the sums mean nothing
 /// @param timeNs     of the measurement, by the monotonic clock
 public record GroupPosition(
         String group, String topic, long partitions, long ends, long finished, long lag, long timeNs) {
