@@ -130,6 +130,27 @@ class ClusterFlowsTest {
         assertTrue(flows().topic(ORDERS, false).isCut());
     }
 
+    @Test
+    void aGroupDoesNotCatchUpByRecordsThatAreDeleted() {
+        var stopped = new Flow(_ -> 0, _ -> 0, age -> 900 + 100 * age);
+        assertEquals(Trend.Direction.STEADY, Trend.of(stopped).direction());
+        var slow = new Flow(_ -> 0, _ -> 1, age -> 900 + 100 * age);
+        assertEquals(Optional.of(900L), Trend.of(slow).secondsToCatchUp());
+    }
+
+    @Test
+    void theTrendBeginsAgainWhenTheCoordinatorMoves() {
+        first.position("billing", ORDERS.id(), 1_000, 900);
+        sample();
+        second.position("billing", ORDERS.id(), 1_100, 990);
+        sample();
+        assertEquals(Trend.UNKNOWN, flows().topic(ORDERS, false).trend());
+        second.position("billing", ORDERS.id(), 1_200, 1_080);
+        sample();
+        assertEquals(
+                Trend.Direction.KEEPING_UP, flows().topic(ORDERS, false).trend().direction());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0, 10, 10, CAUGHT_UP, 0",
