@@ -38,7 +38,8 @@ public final class FlowHistory {
     private static final int HEAP_DIVISOR = 128;
     private static final long MAX_BUDGET_BYTES = 32 << 20;
 
-    /// Only this many series of a report have more than their recent samples, which is about a megabyte.
+    /// Only this many series of groups in a report have more than their recent samples, which is about a megabyte.
+    /// An hour is asked of one topic at a time, so the traffic of a topic is always whole.
     private static final int MAX_HOURS_PER_REPORT = 200;
 
     /// The counters of a topic on this node.
@@ -201,7 +202,8 @@ public final class FlowHistory {
         var entries = new ArrayList<FlowReport.Entry>();
         series.forEach((key, samples) -> {
             if (samples.presentAge() >= known || !isWanted.test(key)) return;
-            int sent = entries.size() < MAX_HOURS_PER_REPORT ? known : Math.min(known, RECENT_SAMPLES);
+            boolean isWhole = key.group() == null || entries.size() < MAX_HOURS_PER_REPORT;
+            int sent = isWhole ? known : Math.min(known, RECENT_SAMPLES);
             entries.add(new FlowReport.Entry(key, sent < known || samples.hasLostSamples(known), samples.last(sent)));
         });
         return new FlowReport(known, entries);

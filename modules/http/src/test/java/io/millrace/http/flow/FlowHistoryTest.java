@@ -72,6 +72,21 @@ class FlowHistoryTest {
     }
 
     @Test
+    void theGroupsOfATopicDoNotCutItsTrafficFromAReport() {
+        var large = new SampledNode(1 << 30);
+        for (int sample = 0; sample < 10; sample++) {
+            large.write(PAYMENTS, 50);
+            for (int i = 0; i < 1_000; i++) large.position("group-" + i, PAYMENTS, 50, 0);
+            large.sample(RUNNING);
+        }
+        var traffic = large.report().entries().stream()
+                .filter(entry -> entry.key().group() == null)
+                .findFirst()
+                .orElseThrow();
+        assertEquals(5, traffic.get(9, FlowSeries.IN));
+    }
+
+    @Test
     void aBusyTopicTakesThePlaceOfAnIdleTopic() {
         writeFor(1, ORDERS);
         writeFor(30);
