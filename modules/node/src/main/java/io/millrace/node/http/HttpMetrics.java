@@ -13,9 +13,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads what other nodes have measured ([PeerApi#SAMPLED_METRICS]). Any thread may use it.
 public final class HttpMetrics implements NodeMetrics {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpMetrics.class);
 
     private static final String PURPOSE = "http metrics";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -47,7 +52,13 @@ public final class HttpMetrics implements NodeMetrics {
             var promise = new Promise<ByteBuffer>();
             var loop = caller.connection().loop();
             var request = ByteBuffer.allocate(body.remaining()).put(body).flip();
-            api.readMetrics(request, response -> loop.execute(() -> promise.complete(response)));
+            api.readMetrics(request, response -> {
+                try {
+                    loop.execute(() -> promise.complete(response));
+                } catch (RejectedExecutionException e) {
+                    LOG.debug("this node stopped before it could send its metrics", e);
+                }
+            });
             return promise;
         };
     }
