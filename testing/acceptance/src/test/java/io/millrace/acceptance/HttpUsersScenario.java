@@ -116,7 +116,6 @@ class HttpUsersScenario {
         }
     }
 
-    /// @param user may read the topic `orders-eu`
     /// Also for a user who may describe the cluster, and can therefore list all groups.
     private static void ratesAreOnlyOfWhatAUserMayDescribe(HttpApi admin, HttpApi user) {
         admin.expect(201, "POST", "acls", """
@@ -134,6 +133,7 @@ class HttpUsersScenario {
                 "");
     }
 
+    /// @param user may read the topic `orders-eu`
     private static void aWorkerNeedsTheRightsOfAKafkaClient(HttpApi admin, HttpApi user) {
         var worker = new HttpWorker(user, "packers", "orders-eu");
         var advice = worker.post(403, "receive", "{\"topics\": [\"orders-eu\"]}")
