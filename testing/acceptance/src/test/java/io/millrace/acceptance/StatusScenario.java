@@ -82,6 +82,16 @@ class StatusScenario {
     }
 
     @Test
+    void clusterWaitNamesAMissingPermissionInsteadOfAnOutage(@TempDir Path directory) throws IOException {
+        broker.createUser("guest");
+        var file = broker.commandConfig("guest", directory);
+        var refused = CliRun.of("cluster", "wait", "--timeout", "20s", "--command-config", file.toString());
+
+        assertTrue(refused.exits(1).err().contains("acl allow guest describe cluster"), refused.err());
+        assertFalse(refused.err().contains("no controller"), refused.err());
+    }
+
+    @Test
     void aTenantSeesItsOwnGroupsAndNoVerdictOnTheCluster(@TempDir Path directory) throws IOException {
         broker.createUser("shop");
         broker.run("acl allow shop read topic shop.orders");
