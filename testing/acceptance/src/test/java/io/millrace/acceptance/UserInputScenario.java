@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -96,6 +97,18 @@ class UserInputScenario {
             assertFalse(run(input, "produce TOPIC --text-file").err().contains(hint));
         }
         assertFalse(run(new byte[] {1, 2, '\r', '\n'}, "produce TOPIC").err().contains(hint));
+    }
+
+    @Test
+    void textThatIsNotConvertedGetsAWarning(@TempDir Path folder) throws IOException {
+        var ansi = "plain\nGrüße\nKöln\n".getBytes(ISO_8859_1);
+        var warnings = run(ansi, "produce TOPIC --text-file").err().lines().filter(line -> line.contains("not UTF-8"));
+        assertEquals(
+                List.of("warning: line 2"),
+                warnings.map(line -> line.substring(0, 15)).toList());
+
+        var file = Files.write(folder.resolve("lines.txt"), ansi);
+        assertTrue(run("produce TOPIC --text-file --file " + file).err().contains("use --text-file < FILE"));
     }
 
     @Test

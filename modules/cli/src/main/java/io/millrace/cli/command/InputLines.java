@@ -8,7 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,9 @@ public final class InputLines {
     private LineEnd lineEnd;
     private boolean isAfterCr;
     private long count;
-    private Consumer<byte[]> firstLineListener = _ -> {};
+
+    /// Returns whether it wants to see the next line too.
+    private Predicate<byte[]> listener = _ -> false;
 
     private InputLines(BufferedInputStream in, LineEnd lineEnd) {
         this.in = in;
@@ -66,9 +68,9 @@ public final class InputLines {
         return new InputLines(new BufferedInputStream(input, BUFFER_BYTES), LineEnd.LF);
     }
 
-    /// Shows the first line to the listener when it is read.
-    public InputLines onFirstLine(Consumer<byte[]> listener) {
-        firstLineListener = listener;
+    /// Shows each line to the listener when it is read, until the listener returns false.
+    public InputLines watchWhile(Predicate<byte[]> listener) {
+        this.listener = listener;
         return this;
     }
 
@@ -87,8 +89,9 @@ public final class InputLines {
             line.write(next);
         }
         isAfterCr = next == '\r';
-        if (count == 1) firstLineListener.accept(line.toByteArray());
-        return withoutCr(line.toByteArray());
+        var bytes = line.toByteArray();
+        if (!listener.test(bytes)) listener = _ -> false;
+        return withoutCr(bytes);
     }
 
     /// The number of the last line, from 1.

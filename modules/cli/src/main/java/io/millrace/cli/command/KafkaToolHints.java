@@ -61,6 +61,8 @@ final class KafkaToolHints {
             entry("topic trim-prefix", "use delete-records."),
             entry("cluster health", "use status, without the word cluster."),
             entry("cluster status", "use status, without the word cluster."),
+            entry("--topic-config", "use --config KEY=VALUE."),
+            entry("create --retention", "use --config retention.ms=TIME, such as 7d; for a queue, --ttl."),
             entry("--brokers", "use --bootstrap."),
             entry("txn find-hanging", "use hanging."),
             entry("txn describe-producers", "use producers."),

@@ -112,7 +112,7 @@ record CsvHeader(Line line, List<String> names, int keyIndex, int titleLines) {
         if (data != null)
             throw CommandException.usage(
                     "line %d does not look like a header: it has '%s'".formatted(line.number(), data),
-                    "add a line with the names of the columns, or say which it is: --csv-header-line " + line.number());
+                    "add a line with the names of the columns, or give the number of that line: --csv-header-line N");
     }
 
     private static @Nullable String findData(Line line) {

@@ -2,11 +2,13 @@ package io.millrace.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.cli.command.InputLines;
 import io.millrace.model.UserText;
 import java.io.File;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Recognises input of `produce` that is valid, but probably does not give the records that the user wants.
@@ -43,8 +45,26 @@ final class InputHints {
         return "to send the contents as one record, use --file " + file;
     }
 
-    /// A warning if a line that is sent byte for byte is from a text file of another system.
-    static Optional<String> ofLine(byte[] line) {
+    /// Warns if the first of these lines, which are sent byte for byte, is from a text file of another system.
+    static InputLines watchRaw(InputLines lines, Consumer<String> warnings) {
+        return lines.watchWhile(line -> {
+            ofLine(line).ifPresent(warnings);
+            return false;
+        });
+    }
+
+    /// Warns of the first line of a text file that is not UTF-8. The bytes do not tell their code page.
+    static InputLines watchText(InputLines lines, Consumer<String> warnings) {
+        return lines.watchWhile(line -> {
+            if (Codec.utf8(line) != null) return true;
+            warnings.accept("line %d is not UTF-8, and is sent as it is; save the file as UTF-8, or convert it"
+                            .formatted(lines.number())
+                    + " first, as with: iconv -f windows-1252 -t utf-8");
+            return false;
+        });
+    }
+
+    private static Optional<String> ofLine(byte[] line) {
         var head = Arrays.copyOf(line, Math.min(line.length, HEAD_BYTES));
         var wide = UserText.wideEncoding(head);
         if (wide.isPresent()) return Optional.of(textFile("is in " + wide.get()));

@@ -173,6 +173,8 @@ public final class Produce extends CliCommand {
         if (keySchema != null) parser.encodeKeysWith(createEncoder(keySchema)::encode);
         var input = new PeekingSource(() -> openSource(parser));
         InputHints.ofValues(topic, values, typedArguments()).ifPresent(this::warn);
+        if (isTextFile && !files.isEmpty() && !isCsv())
+            warn("--file sends a whole file as one record, byte for byte; for its lines, use --text-file < FILE");
         var creation = checkBeforeCreatingTopic(input);
         var properties = connectionOptions.properties(context());
         // Large records are left to the broker to reject, which fails only the record concerned.
@@ -318,8 +320,8 @@ public final class Produce extends CliCommand {
         boolean isText = isTextFile || !format.equalsIgnoreCase("text") || schema != null;
         var lines = isText
                 ? InputLines.open(context().in())
-                : InputLines.raw(context().in())
-                        .onFirstLine(line -> InputHints.ofLine(line).ifPresent(this::warn));
+                : InputHints.watchRaw(InputLines.raw(context().in()), this::warn);
+        if (isTextFile) InputHints.watchText(lines, this::warn);
         return RecordSource.lines(lines, parser);
     }
 
