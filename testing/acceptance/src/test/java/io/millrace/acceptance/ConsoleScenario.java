@@ -149,6 +149,19 @@ class ConsoleScenario {
     }
 
     @Test
+    void aTextHeaderBesideABinaryHeaderIsShownAsText(BrokerProcess broker) {
+        var topic = TestTopics.create(broker, "console-headers", 1);
+        var message = """
+                {"value": "v", "headers": {"city": "T3Nsbw==", "sum": "/wA="}, "headers_encoding": "base64"}""";
+        HttpApi.of(broker).expect(201, "POST", "topics/" + topic + "/messages", message);
+        open(broker, "#/topics/" + topic);
+        browser.awaitText(".status", "1 message");
+        browser.run("document.querySelector('.messages > li').firstChild.click();");
+        browser.awaitText(".messages dl", "Oslo");
+        browser.awaitText(".messages dl", "/wA= in base64");
+    }
+
+    @Test
     void aTopicAndItsGroupShowTheirTraffic(BrokerProcess broker) {
         new TopicPageSteps(browser, broker).aTopicAndItsGroupShowTheirTraffic();
     }

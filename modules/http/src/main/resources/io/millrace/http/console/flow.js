@@ -48,5 +48,6 @@ function explain({missing_nodes: nodes, over_budget: isOverBudget}) {
   return [
     isOverBudget && 'Some history is missing: there are more topics and groups than fit into the memory for charts. A larger heap holds more.',
     nodes.length > 0 && `A gap means unknown. Samples of ${nodes.map(node => `node ${node}`).join(' and ')} are missing: a node loses them when it stops, and an older release has none.`,
+    'Out and backlog count offsets, so they include the marker of each transaction.',
   ].filter(Boolean);
 }

@@ -8,6 +8,7 @@ import {problemText} from './problem.js';
 import {link} from './topics.js';
 import {copyButton} from './command.js';
 import {coloured} from './json.js';
+import {toBytes, toText} from './original.js';
 import {produce} from './produce.js';
 
 /// How many messages a search finds before it asks whether to go on.
@@ -268,7 +269,7 @@ export function all(topic, message) {
   const contents = message.shownValue ?? message.value;
   const text = contents === null ? null : isBinary ? hex(contents) : prettyJson(contents);
   const headers = Object.entries(message.headers || {}).flatMap(([name, value]) =>
-    (Array.isArray(value) ? value : [value]).map(one => [name, one]));
+    (Array.isArray(value) ? value : [value]).map(one => [name, message.headers_encoding === 'base64' ? decodeHeader(one) : one]));
   const value = h('pre', {tabindex: 0}, text === null ? h('i', null, 'none: it deletes the key in a compacted topic') : coloured(text, MAX_SHOWN));
   return [
     h('dl', null,
@@ -284,6 +285,12 @@ export function all(topic, message) {
       text !== null && copyButton(contents, isBinary ? 'Copy as base64' : 'Copy the value'),
       h('button', {class: 'small', click: () => produce(topic, message)}, 'Write again')),
   ].filter(Boolean);
+}
+
+/// One binary header makes the node send all headers of the message as base64.
+function decodeHeader(base64) {
+  const text = base64 && toText(toBytes(base64));
+  return base64 && (text === null || /\p{Cc}/u.test(text)) ? [base64, ' ', h('i', null, 'in base64')] : text;
 }
 
 function hex(base64) {

@@ -64,13 +64,13 @@ export function parseHeaders(text, originals) {
   });
 }
 
-function toBytes(base64) {
+export function toBytes(base64) {
   const characters = atob(base64);
   return new Uint8Array(characters.length).map((_, i) => characters.charCodeAt(i));
 }
 
 /// Null unless the bytes are UTF-8. A byte-order mark stays.
-function toText(bytes) {
+export function toText(bytes) {
   const text = new TextDecoder('utf-8', {ignoreBOM: true}).decode(bytes);
   const again = new TextEncoder().encode(text);
   return again.length === bytes.length && again.every((byte, i) => byte === bytes[i]) ? text : null;
