@@ -35,11 +35,13 @@ request GET clients
 request GET transactions
 request GET 'metrics/history?hours=1' --output /dev/null
 request GET metrics/topics
+request GET metrics/rates
 
 echo
 echo '# Changes of the cluster; these leave it as it is'
 node=$(request GET nodes | sed -n 's/.*"id":\([0-9]*\),[^}]*"state":"up".*/\1/p')
 level=$(request GET cluster | sed -n 's/.*"feature_level":\([0-9]*\),"supported.*/\1/p')
+request GET "nodes/$node/settings" --output /dev/null
 request PATCH "nodes/$node" --data '{"drained": false}'
 request PATCH cluster --data '{"feature_level": '"$level"'}'
 
@@ -83,7 +85,9 @@ request GET "topics/$topic/messages?group_id=$group&member_id=worker-1&timeout=1
 request GET consumer-groups
 request GET "consumer-groups/$group"
 request GET "consumer-groups/$group/why"
+request GET "consumer-groups/$group/history"
 request GET "topics/$topic/why"
+request GET "topics/$topic/history"
 request DELETE "consumer-groups/$group/membership?member_id=worker-1"
 
 echo
