@@ -39,7 +39,11 @@ class ErrorTextsTest {
         Files.writeString(dir.resolve("texts.c"), OTHER_TEXTS);
         assertEquals(List.of(), run("cc -shared -fPIC -o texts.so texts.c"));
 
-        var command = "ulimit -n 200 && LC_ALL=C.UTF-8 LD_PRELOAD=$PWD/texts.so exec \"$0\" -XX:TieredStopAtLevel=1"
+        // the first socket makes the JVM open every jar, in search of a selector provider
+        var classPath = System.getProperty("java.class.path");
+        int maxFiles = classPath.split(":", -1).length + 50;
+        var command = "ulimit -n " + maxFiles
+                + " && LC_ALL=C.UTF-8 LD_PRELOAD=$PWD/texts.so exec \"$0\" -XX:TieredStopAtLevel=1"
                 + " --enable-native-access=ALL-UNNAMED -cp \"$1\" \"$2\"";
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         assertEquals(
@@ -48,7 +52,7 @@ class ErrorTextsTest {
                         "DiskFullException: erreur numéro 28",
                         "refused: true",
                         "IOException: erreur numéro 21"),
-                run(command, java, System.getProperty("java.class.path"), Failures.class.getName()));
+                run(command, java, classPath, Failures.class.getName()));
     }
 
     private List<String> run(String script, String... arguments) throws IOException, InterruptedException {
