@@ -35,6 +35,10 @@ final class HeartbeatSender {
     static final Duration INTERVAL = Duration.ofMillis(500);
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
+    /// While the controller is unknown, the next node is asked after this time, without waiting for a response. The
+    /// timeouts of a few silent nodes in a row would add up to more than the session.
+    private static final Duration SEARCH_INTERVAL = Duration.ofMillis(100);
+
     /// How often the status of the log directory is checked.
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
@@ -65,6 +69,9 @@ final class HeartbeatSender {
 
     /// The nodes that have not responded to a heartbeat yet.
     private final Set<Integer> awaitedNodes = new TreeSet<>();
+
+    /// The node that has got the latest heartbeat.
+    private int lastTarget = ControllerLocator.UNKNOWN;
 
     private boolean isClosed;
 
@@ -162,9 +169,9 @@ final class HeartbeatSender {
 
     private void sendPeriodically() {
         if (isClosed || registration == null) return;
-        boolean isDue = clock.monotonicNs() - lastSentNs >= INTERVAL.toNanos();
-        // leaders acknowledge nothing until the new controller has answered
         int controller = controllerLocator.controllerId();
+        boolean isDue = hasPassed(controller == ControllerLocator.UNKNOWN ? SEARCH_INTERVAL : INTERVAL);
+        // leaders acknowledge nothing until the new controller has answered
         boolean hasNewController = controller != lastController && controller != ControllerLocator.UNKNOWN;
         if (hasNewController) lastController = controller;
         if (isDue || hasNewController || registration.logDir().get().state() != lastSentState) send();
@@ -191,8 +198,8 @@ final class HeartbeatSender {
             return;
         }
         int node = controllerLocator.nextRequestTarget();
-        if (node == ControllerLocator.UNKNOWN) return;
-        awaitedNodes.add(node);
+        if (node == ControllerLocator.UNKNOWN || !awaitedNodes.add(node)) return;
+        lastTarget = node;
         peerChannels
                 .channelTo(node, PeerChannels.Purpose.HEARTBEATS)
                 .send(PeerApi.HEARTBEAT, request.encode(), INTERVAL.multipliedBy(2))
@@ -216,7 +223,13 @@ final class HeartbeatSender {
     /// A new controller does not have to wait until a heartbeat to its predecessor has timed out.
     private boolean mustAwaitResponse() {
         int controller = controllerLocator.controllerId();
-        return controller == ControllerLocator.UNKNOWN ? !awaitedNodes.isEmpty() : awaitedNodes.contains(controller);
+        if (controller != ControllerLocator.UNKNOWN) return awaitedNodes.contains(controller);
+        return awaitedNodes.contains(lastTarget) && !hasPassed(SEARCH_INTERVAL);
+    }
+
+    /// Whether the latest heartbeat was sent at least this long ago.
+    private boolean hasPassed(Duration time) {
+        return clock.monotonicNs() - lastSentNs >= time.toNanos();
     }
 
     private void onResponse(HeartbeatRequest sent, int node, long sentNs, HeartbeatResponse response) {
