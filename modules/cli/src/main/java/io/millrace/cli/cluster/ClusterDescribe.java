@@ -44,7 +44,7 @@ final class ClusterDescribe extends AdminCommand {
         var quorum = ClusterState.Quorum.WITHOUT_LEADER;
         boolean isQuorumKnown = true;
         try {
-            quorum = ClusterState.awaitQuorumIfAllowed(kafka(), ClusterQuorum.SHORT_TIMEOUT)
+            quorum = ClusterState.awaitQuorum(kafka(), ClusterQuorum.SHORT_TIMEOUT)
                     .map(ClusterState.Quorum::of)
                     .orElse(quorum);
         } catch (ClientException refusal) {

@@ -34,7 +34,7 @@ final class ClusterQuorum extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var quorum = ClusterState.awaitQuorumIfAllowed(kafka(), connectionOptions.timeout())
+        var quorum = ClusterState.awaitQuorum(kafka(), connectionOptions.timeout())
                 .orElseThrow(() -> CommandException.failed(
                         "the metadata quorum has no leader: more than half of its voters must be up", HINT));
         var rows = QuorumReplica.of(quorum).stream()

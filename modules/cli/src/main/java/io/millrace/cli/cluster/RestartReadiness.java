@@ -39,8 +39,8 @@ record RestartReadiness(
 
     static RestartReadiness check(RequestSender kafka) throws Exception {
         var nodes = NodeStatus.all(kafka);
-        var quorum = ClusterState.awaitQuorumIfAllowed(kafka, ClusterQuorum.SHORT_TIMEOUT)
-                .filter(info -> info.leaderId() >= 0);
+        var quorum =
+                ClusterState.awaitQuorum(kafka, ClusterQuorum.SHORT_TIMEOUT).filter(info -> info.leaderId() >= 0);
         var lateVoters = quorum.isPresent() ? lateVoters(kafka, quorum.get(), down(nodes)) : null;
         // The voters of Kafka do not follow the number of its brokers.
         boolean isMillrace = ClusterFeatures.describe(kafka).clusterLevels().isPresent();

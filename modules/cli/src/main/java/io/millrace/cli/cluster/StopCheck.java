@@ -34,7 +34,7 @@ record StopCheck(int node, Set<Integer> leaving) {
     Optional<String> findObstacle(RequestSender kafka) throws Exception {
         var nodes = NodeStatus.all(kafka);
         var down = RestartReadiness.down(nodes);
-        var quorum = ClusterState.awaitQuorumIfAllowed(kafka, ClusterQuorum.SHORT_TIMEOUT)
+        var quorum = ClusterState.awaitQuorum(kafka, ClusterQuorum.SHORT_TIMEOUT)
                 .filter(info -> info.leaderId() >= 0)
                 .orElseThrow(() -> new IOException("there is no controller"));
         var voters =

@@ -116,20 +116,10 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
         return quorum;
     }
 
-    /// The same after waiting for a controller. Empty without a controller, or if the cluster refuses the request.
-    public static Optional<PartitionData> awaitQuorum(RequestSender kafka, Duration timeout)
-            throws InterruptedException {
-        try {
-            return awaitQuorumIfAllowed(kafka, timeout);
-        } catch (ClientException _) {
-            return Optional.empty();
-        }
-    }
-
-    /// The same for a caller that takes an empty result for an outage.
+    /// The same after waiting for a controller; empty without a controller.
     ///
     /// @throws ClientException if the user may not describe the cluster
-    public static Optional<PartitionData> awaitQuorumIfAllowed(RequestSender kafka, Duration timeout)
+    public static Optional<PartitionData> awaitQuorum(RequestSender kafka, Duration timeout)
             throws ClientException, InterruptedException {
         var perNode = timeout.compareTo(QUORUM_TIMEOUT) < 0 ? timeout : QUORUM_TIMEOUT;
         try {
