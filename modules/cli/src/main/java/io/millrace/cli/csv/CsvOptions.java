@@ -19,7 +19,7 @@ public final class CsvOptions {
     /// The whole input is in memory, so that it is checked before a record is sent. A larger input is refused.
     private static final int MAX_BYTES = 64 << 20;
 
-    /// The first line with which Excel is told the separator.
+    /// A first line such as `sep=;`, which tells Excel the separator.
     private static final Pattern DECLARATION = Pattern.compile("\"?sep=(.)\"?[,;\t]*(?=\n)", Pattern.CASE_INSENSITIVE);
 
     @Option(names = "--key-column", paramLabel = "NAME", description = "CSV: the column that has the key.")

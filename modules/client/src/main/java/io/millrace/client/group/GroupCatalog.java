@@ -65,7 +65,7 @@ public record GroupCatalog(
     }
 
     /// The names of the groups that the user may describe, sorted. A user who may describe the cluster can list all
-    /// groups, but is told the coordinators only of these.
+    /// groups, but can find the coordinator only of a group that they may describe.
     public Set<String> describable(RequestSender kafka) throws IOException, InterruptedException {
         var allowed = new TreeSet<String>();
         if (groups.isEmpty()) return allowed;

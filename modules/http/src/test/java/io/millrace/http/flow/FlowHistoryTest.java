@@ -20,7 +20,7 @@ class FlowHistoryTest {
     private static final Uuid ORDERS = new Uuid(1, 1);
     private static final Uuid PAYMENTS = new Uuid(1, 2);
 
-    /// A heap whose budget has room for one hour.
+    /// Its heap is just large enough for one hour of one topic.
     private final SampledNode node = new SampledNode(128L * FlowHistory.HOUR_BYTES);
 
     private FlowReport.Entry entry(Uuid topic) {
