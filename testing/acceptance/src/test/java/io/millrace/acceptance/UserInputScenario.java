@@ -148,6 +148,13 @@ class UserInputScenario {
         }
     }
 
+    @Test
+    void aCommandThatHasEndedIsNoProducer() {
+        run("produce TOPIC v");
+        var notes = run("topic delete TOPIC --yes").err();
+        assertFalse(notes.contains("producers"), notes);
+    }
+
     private CliRun run(String line) {
         return run(new byte[0], line).exits(ExitCode.OK);
     }

@@ -1,5 +1,6 @@
 package io.millrace.broker.admin;
 
+import io.millrace.model.activity.ClientIdentity;
 import io.millrace.request.RequestContext;
 import java.util.Set;
 
@@ -8,7 +9,7 @@ import java.util.Set;
 final class OwnClients {
 
     /// Released clients send these ids, so they never change.
-    private static final Set<String> IDS = Set.of("millrace-cli", "http", "millrace-link");
+    private static final Set<String> IDS = Set.of(ClientIdentity.COMMAND_LINE_ID, "http", "millrace-link");
 
     private OwnClients() {}
 

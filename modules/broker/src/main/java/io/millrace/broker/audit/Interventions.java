@@ -1,6 +1,7 @@
 package io.millrace.broker.audit;
 
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.model.activity.ClientIdentity;
 import io.millrace.wire.PrivateTag;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -31,7 +32,7 @@ public final class Interventions {
             case InitProducerIdRequestData init ->
                 init.transactionalId() != null
                         && (isAdmin(clientId)
-                                || clientId.equals("millrace-cli")
+                                || clientId.equals(ClientIdentity.COMMAND_LINE_ID)
                                 || init.transactionalId().endsWith(DeadLetterSettings.REDRIVE_SUFFIX));
             default -> false;
         };

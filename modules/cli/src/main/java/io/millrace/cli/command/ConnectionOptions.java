@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.model.activity.ClientIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -140,7 +141,7 @@ public final class ConnectionOptions {
     public Map<String, Object> properties(CommandContext context) throws CommandException {
         var properties = new HashMap<String, Object>();
         int timeoutMs = Math.toIntExact(timeout().toMillis());
-        properties.put("client.id", "millrace-cli");
+        properties.put("client.id", ClientIdentity.COMMAND_LINE_ID);
         properties.put("default.api.timeout.ms", timeoutMs);
         properties.put("request.timeout.ms", Math.min(30_000, timeoutMs));
         properties.put("socket.connection.setup.timeout.ms", Math.min(10_000, timeoutMs));

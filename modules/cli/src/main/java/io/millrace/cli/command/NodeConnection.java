@@ -1,6 +1,7 @@
 package io.millrace.cli.command;
 
 import io.millrace.client.Call;
+import io.millrace.model.activity.ClientIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -92,7 +93,7 @@ final class NodeConnection implements AutoCloseable {
             selector.connect(
                     CONNECTION, address, Selectable.USE_DEFAULT_BUFFER_SIZE, Selectable.USE_DEFAULT_BUFFER_SIZE);
         while (!selector.isChannelReady(CONNECTION)) poll(startNs, Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
-        var header = new RequestHeader(api, version, "millrace-cli", requests++);
+        var header = new RequestHeader(api, version, ClientIdentity.COMMAND_LINE_ID, requests++);
         selector.send(new NetworkSend(CONNECTION, SendBuilder.buildRequestSend(header, request)));
         do poll(startNs, timeoutMs);
         while (selector.completedReceives().isEmpty());

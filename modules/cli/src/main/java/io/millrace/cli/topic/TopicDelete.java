@@ -13,6 +13,7 @@ import io.millrace.client.topic.TopicDeletion;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
+import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import java.io.IOException;
@@ -83,7 +84,8 @@ final class TopicDelete extends AdminCommand {
         return ExitCode.OK;
     }
 
-    /// A producer asks for its topic again and again, and that creates it.
+    /// A producer asks for its topic again and again, and that creates it. Other commands are left out: they have
+    /// the identity of this command, so they seem connected also after they have ended.
     private void warnOfProducers(List<String> topics) throws Exception {
         List<ClientReport> clients;
         try {
@@ -95,8 +97,9 @@ final class TopicDelete extends AdminCommand {
         for (var topic : topics) {
             var producers = clients.stream()
                     .filter(client -> client.names().writes().contains(topic))
-                    .map(client -> client.identity().clientId() + " at "
-                            + client.identity().address())
+                    .map(ClientReport::identity)
+                    .filter(client -> !client.clientId().equals(ClientIdentity.COMMAND_LINE_ID))
+                    .map(client -> client.clientId() + " at " + client.address())
                     .limit(MAX_NAMED_PRODUCERS)
                     .toList();
             if (producers.isEmpty()) continue;

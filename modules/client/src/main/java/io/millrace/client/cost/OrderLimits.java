@@ -110,8 +110,8 @@ final class OrderLimits {
                         .map(ClientReport::identity)
                         .filter(client -> !members.contains(List.of(client.clientId(), client.address())))
                         // Millrace's own readers begin with the parents
-                        .filter(client ->
-                                !List.of(KafkaSession.CLIENT_ID, "millrace-cli").contains(client.clientId()))
+                        .filter(client -> !List.of(KafkaSession.CLIENT_ID, ClientIdentity.COMMAND_LINE_ID)
+                                .contains(client.clientId()))
                         .map(ActiveClients::name));
         var throttled = clients.clients().stream()
                 .filter(client -> client.names().writes().contains(read) && client.throttling() != null)

@@ -8,6 +8,7 @@ import io.millrace.model.DurationText;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.activity.ClientError;
+import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -183,7 +184,9 @@ final class ClientCauses {
     /// Whether many unrelated uses share the id of this client.
     static boolean isTool(ClientReport client) {
         var id = client.identity().clientId();
-        return id.equals(KafkaSession.CLIENT_ID) || id.equals("millrace-cli") || id.startsWith("adminclient-");
+        return id.equals(KafkaSession.CLIENT_ID)
+                || id.equals(ClientIdentity.COMMAND_LINE_ID)
+                || id.startsWith("adminclient-");
     }
 
     private static String listCommand(ClientReport client) {

@@ -11,6 +11,9 @@ import java.util.Set;
 public record ClientIdentity(
         String principal, String clientId, String address, String software, String version, Set<String> userGroups) {
 
+    /// The client id of every `millrace` command.
+    public static final String COMMAND_LINE_ID = "millrace-cli";
+
     private static final int MAX_CHARS = 128;
 
     public ClientIdentity {
