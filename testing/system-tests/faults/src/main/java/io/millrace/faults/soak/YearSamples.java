@@ -38,7 +38,9 @@ final class YearSamples {
 
     private static final Pattern SEGMENT_OF_DELAYS = Pattern.compile("(__delayed_records-\\d+/\\d+)\\..*");
 
-    /// Delivered records stay in their log for a good ten minutes, which no setting shortens.
+    private static final String OBJECTS_OF_DELAYS = "cluster/delayed/";
+
+    /// Delivered records stay in their log and in backups for a good ten minutes, which no setting shortens.
     private static final Duration DELAY_LOG_KEPT = Duration.ofMinutes(13);
 
     private final Trends trends = new Trends();
@@ -130,13 +132,18 @@ final class YearSamples {
         if (!segment.matches()) return kind(path);
         var records = node.data().resolve(segment.group(1) + ".log").toFile();
         if (records.exists() && records.length() == 0) return kind(path);
-        long writtenMs = node.data().resolve(path).toFile().lastModified();
-        return System.currentTimeMillis() - writtenMs < DELAY_LOG_KEPT.toMillis() ? "" : kind(path);
+        return isStillKept(node.data().resolve(path)) ? "" : kind(path);
     }
 
-    /// MinIO keeps each object in a folder with a file `xl.meta`. Other files have no kind.
+    private static boolean isStillKept(Path delayedRecords) {
+        return System.currentTimeMillis() - delayedRecords.toFile().lastModified() < DELAY_LOG_KEPT.toMillis();
+    }
+
+    /// MinIO keeps each object in a folder with a file `xl.meta`. Other files have no kind, nor have recent
+    /// objects of delayed records.
     private String objectKind(String path) {
         if (!path.endsWith("/xl.meta")) return "";
+        if (path.startsWith(OBJECTS_OF_DELAYS) && isStillKept(bucket.resolve(path))) return "";
         return kind(Stream.of(path.substring(0, path.lastIndexOf('/')).split("/", -1))
                 .map(part -> topics.getOrDefault(part, part))
                 .collect(Collectors.joining("/")));
