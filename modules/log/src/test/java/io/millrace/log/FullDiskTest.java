@@ -105,6 +105,34 @@ class FullDiskTest {
         assertTrue(rig.logDirectory().hadCleanShutdown());
     }
 
+    /// Another program has taken even the reserve, so recovery cannot write the indexes that it has rebuilt.
+    @ParameterizedTest
+    @CsvSource({"1000000", "20000"})
+    void aLogIsOpenedAgainWithoutAnyFreeSpace(String segmentBytes) throws IOException {
+        for (int batches = 1; batches < 250; batches += Seeds.step()) {
+            var rig = new LogFixture("index.interval.bytes", "100", "segment.bytes", segmentBytes);
+            var log = rig.open();
+            append(log, batches, 200);
+            rig.work.runCommits();
+            var bytes = all(log);
+            fill(rig, 0);
+            assertThrows(DiskFullException.class, () -> append(log, 1, 200));
+            log.close();
+
+            fill(rig, 0);
+            assertInstanceOf(LogOpenResult.Ready.class, rig.openLog(), "after " + batches);
+            assertArrayEquals(bytes, all(rig.log()), "after " + batches);
+
+            rig.disk.setCapacity(PLENTY);
+            append(rig.log(), 150, 200);
+            rig.work.runEverything();
+            bytes = all(rig.log());
+            rig.close();
+            assertArrayEquals(bytes, all(rig.open()), "after " + batches);
+            assertEquals(batches + 150, sizesIn(rig.log(), batches + 150).size());
+        }
+    }
+
     /// A follower would otherwise fail and open its log again without a pause.
     @Test
     void internalRecordsAreTriedAgainAfterAPause() throws IOException {

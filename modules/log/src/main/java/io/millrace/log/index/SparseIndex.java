@@ -88,7 +88,7 @@ public abstract class SparseIndex {
         return tail;
     }
 
-    /// Appends the tail to the file.
+    /// Appends the tail to the file. After a failure the tail is unchanged.
     public final void write() throws IOException {
         if (tail.position() == 0) return;
         try (var file = disk.openToAppend(path())) {
@@ -97,7 +97,7 @@ public abstract class SparseIndex {
             // Flushes have written a part of the tail already. Freeing their blocks would wait for the disk.
             if (file.sizeBytes() > end + tail.position()) file.truncate(end);
             int added = tailCount();
-            file.write(tail.flip(), end);
+            file.write(tail.duplicate().flip(), end);
             writtenEntries += added;
             tail.clear();
         }
@@ -118,6 +118,12 @@ public abstract class SparseIndex {
     public final void finish() throws IOException {
         write();
         tail = NO_TAIL;
+        truncateFile();
+    }
+
+    /// Truncates the file to the valid entries, which needs no space, and frees the page. Creates the file if it is
+    /// missing.
+    public final void truncateFile() throws IOException {
         releasePage();
         try (var file = disk.openToAppend(path())) {
             long end = (long) writtenEntries * entryBytes;

@@ -304,7 +304,8 @@ public final class LogRecovery {
         verifyUpTo(first, new SegmentVerification(segmentCheckpoint, transactions, epochs));
         epochs.rebuildEarlier(segments, recoveryPoint);
         epochs.continueFrom(recoveryPoint);
-        if (segments.get(first).baseOffset() == recoveryPoint) snapshots.writeIfMissing(producerStates, recoveryPoint);
+        if (recoveryPoint > 0 && segments.get(first).baseOffset() == recoveryPoint)
+            snapshots.writeIfMissing(producerStates, recoveryPoint);
         for (int i = first; i < segments.size(); i++) {
             boolean isWhole = scanSegment(
                     segments.get(i),
@@ -399,7 +400,7 @@ public final class LogRecovery {
         });
         if (problem.isEmpty()) {
             if (segment.endOffset() > recoveryPoint || (isReindexed && segment.offsetIndexBytes() > 0))
-                segment.finishIndexes();
+                segment.finishRebuiltIndexes();
             return true;
         }
         if (segment.endOffset() < durablePoint || !isLastBatchValid(segment)) {
@@ -409,7 +410,7 @@ public final class LogRecovery {
                             .formatted(segment, segment.sizeBytes(), durablePoint, problem));
         }
         long bytes = segment.files().truncateTo(segment.sizeBytes());
-        segment.finishIndexes();
+        segment.finishRebuiltIndexes();
         partitionDir.metrics().truncatedBytes().add(bytes);
         LOG.warn("segment {}: removed {} bytes after the last valid batch: {}", segment, bytes, problem);
         return false;

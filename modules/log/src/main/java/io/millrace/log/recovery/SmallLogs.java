@@ -100,7 +100,7 @@ public final class SmallLogs {
         }
         if (!cursor.problem().isEmpty()
                 || segment.endOffset() != summary.offsets().end()) return false;
-        if (segment.offsetIndexBytes() > 0) segment.finishIndexes();
+        if (segment.offsetIndexBytes() > 0) segment.finishRebuiltIndexes();
         // their checksums were not verified
         segment.forgetRecentBatches();
         log.epochs().assign(summary.lastEpoch(), 0);

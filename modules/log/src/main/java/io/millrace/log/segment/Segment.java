@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskFullException;
 import io.millrace.log.index.BatchPosition;
 import io.millrace.log.index.DerivedState;
 import io.millrace.log.index.OffsetIndex;
@@ -144,11 +145,12 @@ public final class Segment {
         endOffset = batch.endOffset();
     }
 
+    /// Leaves the entry out if neither memory nor the disk has room for it. Lookups then read more headers.
     private void addIndexEntry(long lastOffset) throws IOException {
-        if (offsetIndex.isTailFull() || timeIndex.isTailFull()) writeIndexes();
+        bytesSinceIndexEntry = 0;
+        if ((offsetIndex.isTailFull() || timeIndex.isTailFull()) && !writeIndexes()) return;
         offsetIndex.add(lastOffset, sizeBytes);
         timeIndex.add(maxTimestampMs, maxTimestampOffset);
-        bytesSinceIndexEntry = 0;
     }
 
     /// The first batch that ends after `offset`, which must be before [#endOffset]. Waits for the disk.
@@ -286,9 +288,16 @@ public final class Segment {
 
     /// Writes the index entries that are in memory. The time index comes first, so that it never has fewer
     /// entries than the offset index.
-    private void writeIndexes() throws IOException {
-        timeIndex.write();
-        offsetIndex.write();
+    ///
+    /// @return false if the disk is full
+    private boolean writeIndexes() throws IOException {
+        try {
+            timeIndex.write();
+            offsetIndex.write();
+            return true;
+        } catch (DiskFullException _) {
+            return false;
+        }
     }
 
     /// A copy of the index entries that are not in the files yet.
@@ -339,6 +348,17 @@ public final class Segment {
     public void finishIndexes() throws IOException {
         timeIndex.finish();
         offsetIndex.finish();
+    }
+
+    /// As [#finishIndexes], but on a full disk the newest entries stay in memory until the next flush. Consumers and
+    /// retention need a log that can be opened without free space.
+    public void finishRebuiltIndexes() throws IOException {
+        if (writeIndexes()) {
+            finishIndexes();
+        } else {
+            timeIndex.truncateFile();
+            offsetIndex.truncateFile();
+        }
     }
 
     /// Opens the segment for appends.
