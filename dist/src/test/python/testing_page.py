@@ -75,6 +75,7 @@ def follow(repository, work):
     assert len(reports) == 3, f"not all tests have run: {reports}"
 
     os.environ["PATH"] = f"{clone}/dist/target/millrace/bin:{os.environ['PATH']}"
+    os.environ["MILLRACE_AOT"] = "off"  # or a start-up cache is written in the background, while the clone is being deleted
     (script,) = blocks(page, "python")
     subprocess.run([sys.executable, "-c", "import json, socket, subprocess\n" + script + CONNECT], check=True)
 
