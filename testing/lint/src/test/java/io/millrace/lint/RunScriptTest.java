@@ -60,7 +60,7 @@ class RunScriptTest {
         assertTrue(append("../bin/mvn", MAVEN).toFile().setExecutable(true));
         append(".gitignore", ".ci/results\n");
         append("Product.java", "class Product {}\n");
-        append(SCENARIOS + "DiskScenario.java", "@Tag(\"full\")\n@Tag(\"disks\")\n");
+        append(SCENARIOS + "DiskScenario.java", "@Tag(\"full\")\n@Tag(\"disks\")\n\"../system-tests\"\n");
         append(SCENARIOS + "QueueScenario.java", "@Tag(\"full\")\n@Tag(\"queues\")\n\"../../docs/queues.md\"\n");
         Program.git(checkout, "init");
     }
@@ -101,6 +101,8 @@ class RunScriptTest {
         assertOutdated("docs/queues.md", "checks", "verify", "queues");
         assertOutdated(SCENARIOS + "DiskScenario.java", "checks", "disks");
         assertOutdated("modules/log/src/test/java/LogTest.java", "checks", "verify");
+        assertOutdated("dist/src/test/sh/archive", "checks", "verify");
+        assertOutdated("testing/system-tests/full-disk", "checks", "verify", "disks");
         assertOutdated("Product.java", "checks", "verify", "disks", "queues");
 
         append(SCENARIOS + "QueueScenario.java", "DiskScenario.fill();\n");
