@@ -12,6 +12,7 @@ import io.millrace.disk.DiskFullException;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.index.OffsetIndex;
 import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.logdir.commit.GroupCommitConfig;
 import io.millrace.model.Seeds;
@@ -131,6 +132,25 @@ class FullDiskTest {
             assertArrayEquals(bytes, all(rig.open()), "after " + batches);
             assertEquals(batches + 150, sizesIn(rig.log(), batches + 150).size());
         }
+    }
+
+    /// Lookups in a gap would read all its batches, for as long as the segment exists.
+    @Test
+    void anIndexThatIsRebuiltWithoutSpaceHasNoGap() throws IOException {
+        var rig = new LogFixture("index.interval.bytes", "100");
+        append(rig.open(), 1_000, 200);
+        rig.work.runCommits();
+        fill(rig, 0);
+        assertThrows(DiskFullException.class, () -> append(rig.log(), 1, 200));
+        rig.log().close();
+        var index = rig.dir.resolve("orders-0/00000000000000000000.index");
+        rig.disk.delete(index);
+        fill(rig, 0);
+        assertInstanceOf(LogOpenResult.Ready.class, rig.openLog());
+
+        rig.disk.setCapacity(PLENTY);
+        rig.log().roll();
+        assertEquals(999 * OffsetIndex.ENTRY_BYTES, rig.disk.bytes(index).length);
     }
 
     /// A follower would otherwise fail and open its log again without a pause.

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. The index consists of the first `writtenEntries` entries of the file, then the tail in memory. Further bytes
 ///    in the file are ignored.
 /// 2. No entry is lost while the process runs. A crash loses at most the tail, and recovery rebuilds it.
-/// 3. Memory is bounded: a tail of at most [#maxTailBytes], and one page of the file.
+/// 3. Memory is bounded: a tail of at most [#maxTailBytes], and one page of the file. Only a full disk makes the
+///    tail [larger][#enlargeTailIfFull].
 ///
 /// The file is opened for each access and then closed. A lookup works on a copy of the index, so its page is freed
 /// when the lookup ends. The only cache of pages is the page cache of the operating system.
@@ -72,18 +73,20 @@ public abstract class SparseIndex {
     }
 
     public final boolean isTailFull() {
-        return tail.position() + entryBytes > maxTailBytes();
+        return tail.position() + entryBytes > Math.max(maxTailBytes(), tail.capacity());
+    }
+
+    /// Doubles the tail, for entries that the disk has no space for. The next write returns it to its usual size.
+    public final void enlargeTailIfFull() {
+        if (isTailFull()) tail = ByteBuffer.allocate(2 * tail.capacity()).put(tail.flip());
     }
 
     /// The tail, with capacity for another entry.
     final ByteBuffer tailWithSpace() throws IOException {
+        if (isTailFull()) write();
         if (tail.remaining() < entryBytes) {
-            if (isTailFull()) {
-                write();
-            } else {
-                int larger = Math.min(maxTailBytes(), Math.max(FIRST_TAIL_BYTES, tail.capacity() * 2));
-                tail = ByteBuffer.allocate(larger).put(tail.flip());
-            }
+            int larger = Math.min(maxTailBytes(), Math.max(FIRST_TAIL_BYTES, tail.capacity() * 2));
+            tail = ByteBuffer.allocate(larger).put(tail.flip());
         }
         return tail;
     }
@@ -99,7 +102,7 @@ public abstract class SparseIndex {
             int added = tailCount();
             file.write(tail.duplicate().flip(), end);
             writtenEntries += added;
-            tail.clear();
+            tail = tail.capacity() > maxTailBytes() ? NO_TAIL : tail.clear();
         }
     }
 
@@ -121,8 +124,7 @@ public abstract class SparseIndex {
         truncateFile();
     }
 
-    /// Truncates the file to the valid entries, which needs no space, and frees the page. Creates the file if it is
-    /// missing.
+    /// Truncates the file to the valid entries, and frees the page. Creates an empty file if it is missing.
     public final void truncateFile() throws IOException {
         releasePage();
         try (var file = disk.openToAppend(path())) {

@@ -304,6 +304,7 @@ public final class LogRecovery {
         verifyUpTo(first, new SegmentVerification(segmentCheckpoint, transactions, epochs));
         epochs.rebuildEarlier(segments, recoveryPoint);
         epochs.continueFrom(recoveryPoint);
+        // there are no producers before offset 0, and a full disk would have no space to say so
         if (recoveryPoint > 0 && segments.get(first).baseOffset() == recoveryPoint)
             snapshots.writeIfMissing(producerStates, recoveryPoint);
         for (int i = first; i < segments.size(); i++) {

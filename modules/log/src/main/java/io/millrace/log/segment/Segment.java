@@ -145,12 +145,14 @@ public final class Segment {
         endOffset = batch.endOffset();
     }
 
-    /// Leaves the entry out if neither memory nor the disk has room for it. Lookups then read more headers.
     private void addIndexEntry(long lastOffset) throws IOException {
-        bytesSinceIndexEntry = 0;
-        if ((offsetIndex.isTailFull() || timeIndex.isTailFull()) && !writeIndexes()) return;
+        if ((offsetIndex.isTailFull() || timeIndex.isTailFull()) && !writeIndexes()) {
+            offsetIndex.enlargeTailIfFull();
+            timeIndex.enlargeTailIfFull();
+        }
         offsetIndex.add(lastOffset, sizeBytes);
         timeIndex.add(maxTimestampMs, maxTimestampOffset);
+        bytesSinceIndexEntry = 0;
     }
 
     /// The first batch that ends after `offset`, which must be before [#endOffset]. Waits for the disk.
@@ -350,8 +352,8 @@ public final class Segment {
         offsetIndex.finish();
     }
 
-    /// As [#finishIndexes], but on a full disk the newest entries stay in memory until the next flush. Consumers and
-    /// retention need a log that can be opened without free space.
+    /// As [#finishIndexes], but on a full disk the newest entries stay in memory: consumers and retention need the
+    /// log now. If it is closed before they are written, the next recovery rebuilds them.
     public void finishRebuiltIndexes() throws IOException {
         if (writeIndexes()) {
             finishIndexes();
