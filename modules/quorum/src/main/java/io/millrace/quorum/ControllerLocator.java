@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -32,7 +33,10 @@ final class ControllerLocator {
     /// The controller according to a node that is not the controller itself; used for one request.
     private int hint = UNKNOWN;
 
-    private int nextPeer;
+    private int requestTurn;
+
+    /// Heartbeats have turns of their own, so that they reach all nodes however many other requests are sent.
+    private int heartbeatTurn;
 
     /// The highest feature level of a cluster that each node supports, by node id.
     private final Map<Integer, Integer> maxLevels = new TreeMap<>();
@@ -84,17 +88,29 @@ final class ControllerLocator {
     /// The node to send the next request to: the controller, else a node that may know it, a different one each
     /// time. [#UNKNOWN] if there is none, or if this node itself is about to become the controller.
     int nextRequestTarget() {
+        return nextTarget(() -> requestTurn++, Set.of());
+    }
+
+    /// The same for a heartbeat. The search leaves out `awaited`, the nodes that have not answered their last
+    /// heartbeat.
+    int nextHeartbeatTarget(Set<Integer> awaited) {
+        return nextTarget(() -> heartbeatTurn++, awaited);
+    }
+
+    private int nextTarget(IntSupplier turns, Set<Integer> skipped) {
         if (controllerId == self && isRaftLeader.getAsBoolean()) return UNKNOWN;
         // a leader that is deposed before it becomes the controller is not notified, and may not be a voter any more
         invalidate(self);
         if (controllerId != UNKNOWN) return controllerId;
-        if (hint != UNKNOWN) {
-            int hintedNode = hint;
-            hint = UNKNOWN;
-            return hintedNode;
-        }
+        int hintedNode = hint;
+        hint = UNKNOWN;
+        if (hintedNode != UNKNOWN && !skipped.contains(hintedNode)) return hintedNode;
         var candidates = peers.get();
-        return candidates.isEmpty() ? UNKNOWN : candidates.get(Math.floorMod(nextPeer++, candidates.size()));
+        for (int tried = 0; tried < candidates.size(); tried++) {
+            int node = candidates.get(Math.floorMod(turns.getAsInt(), candidates.size()));
+            if (!skipped.contains(node)) return node;
+        }
+        return UNKNOWN;
     }
 
     /// The Raft log of this node has a leader.

@@ -36,7 +36,7 @@ final class HeartbeatSender {
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     /// While the controller is unknown, the next node is asked after this time, without waiting for a response. The
-    /// timeouts of a few silent nodes in a row would add up to more than the session.
+    /// timeouts of a few silent nodes in a row would add up to more than the session timeout.
     private static final Duration SEARCH_INTERVAL = Duration.ofMillis(100);
 
     /// How often the status of the log directory is checked.
@@ -70,7 +70,7 @@ final class HeartbeatSender {
     /// The nodes that have not responded to a heartbeat yet.
     private final Set<Integer> awaitedNodes = new TreeSet<>();
 
-    /// The node that has got the latest heartbeat.
+    /// The node to which the latest heartbeat was sent.
     private int lastTarget = ControllerLocator.UNKNOWN;
 
     private boolean isClosed;
@@ -197,8 +197,9 @@ final class HeartbeatSender {
             applyResult(request, sentNs, local);
             return;
         }
-        int node = controllerLocator.nextRequestTarget();
-        if (node == ControllerLocator.UNKNOWN || !awaitedNodes.add(node)) return;
+        int node = controllerLocator.nextHeartbeatTarget(awaitedNodes);
+        if (node == ControllerLocator.UNKNOWN) return;
+        awaitedNodes.add(node);
         lastTarget = node;
         peerChannels
                 .channelTo(node, PeerChannels.Purpose.HEARTBEATS)
@@ -220,7 +221,8 @@ final class HeartbeatSender {
                 });
     }
 
-    /// A new controller does not have to wait until a heartbeat to its predecessor has timed out.
+    /// A new controller does not have to wait until a heartbeat to its predecessor has timed out. Nor does the search
+    /// for it wait longer than [#SEARCH_INTERVAL] for one node.
     private boolean mustAwaitResponse() {
         int controller = controllerLocator.controllerId();
         if (controller != ControllerLocator.UNKNOWN) return awaitedNodes.contains(controller);

@@ -47,6 +47,16 @@ class HeartbeatSenderTest {
     }
 
     @Test
+    void otherRequestsTakeNoTurnsFromHeartbeats() {
+        start();
+        for (int i = 0; i < 18; i++) {
+            var _ = locator.nextRequestTarget();
+            loop.runFor(Duration.ofMillis(50));
+        }
+        assertEquals(List.of(1, 2, 3, 4, 5, 6), dialedNodes);
+    }
+
+    @Test
     void noOtherNodeIsAskedWhileTheControllerIsKnown() {
         locator.onLeaderElected(4);
         start();
