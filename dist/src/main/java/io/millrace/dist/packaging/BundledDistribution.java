@@ -47,6 +47,7 @@ final class BundledDistribution {
     static void create(Path distribution, Path home, FileTime time) throws IOException, InterruptedException {
         deleteAll(home);
         copy(distribution, home, time);
+        // The runtime is not compressed: the packages compress its classes together, which saves 6 MB more.
         var jdk = Path.of(System.getProperty("java.home"));
         Tool.run(
                 home,
@@ -55,8 +56,6 @@ final class BundledDistribution {
                 String.join(",", MODULES),
                 "--no-header-files",
                 "--no-man-pages",
-                "--compress",
-                "zip-6",
                 "--output",
                 home.resolve("runtime").toString());
         Files.createDirectory(home.resolve("aot"));
