@@ -221,6 +221,18 @@ class LogDirectoryTest {
     }
 
     @Test
+    void anEarlierTopicThatIsSetAsideTwiceKeepsBothDirectories() throws IOException {
+        rig.open().close();
+        for (var topicId : List.of(new Uuid(3, 3), LogFixture.TOPIC_ID, new Uuid(4, 4))) {
+            var outcome = new AtomicReference<LogOpenResult>();
+            rig.logDirectory().openLog(topicId, LogFixture.TOPIC, 0, rig.config, Runnable::run, outcome::set);
+            assertInstanceOf(LogOpenResult.Ready.class, outcome.get()).log().close();
+        }
+        for (var id : List.of("", "-2"))
+            assertTrue(rig.disk.isDirectory(rig.dir.resolve("orders-0." + LogFixture.TOPIC_ID + id + "-stray")));
+    }
+
+    @Test
     void aMoveKeepsAReplicaInConflictThatCouldNotBeMarked() throws IOException {
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override

@@ -92,9 +92,10 @@ public final class StrayDirectories {
         return Optional.of(stray);
     }
 
-    /// Turns the whole directory of a partition into a stray directory.
+    /// Turns the whole directory of a partition into a stray directory. Adds a number to an `id` that is in use.
     Path rename(PartitionName name, String id) throws IOException {
         var stray = pathOf(name, id);
+        for (int number = 2; logDir.disk().exists(stray); number++) stray = pathOf(name, id + "-" + number);
         // or a new log would be missing the records of the old log
         logDir.checkpoints().removeAndWrite(List.of(name));
         logDir.disk().rename(logDir.partitionPaths().of(name), stray);
