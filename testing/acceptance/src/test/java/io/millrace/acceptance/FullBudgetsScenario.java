@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -180,9 +181,19 @@ class FullBudgetsScenario {
         get(admin.listTransactions().all());
     }
 
-    /// They fit into the budget of partitions.
+    /// They fit into the budget of partitions. The heap is full only with the series of the groups' lag, which the node
+    /// adds periodically.
     private static void assertRefusesPartitions(Admin admin) {
-        var created = admin.createTopics(List.of(new NewTopic("further", 1_500, (short) 1)));
+        var topics = List.of(new NewTopic("further", 1_500, (short) 1));
+        Await.until(
+                "the heap is full",
+                () -> admin.createTopics(topics, new CreateTopicsOptions().validateOnly(true))
+                        .all()
+                        .toCompletionStage()
+                        .handle((_, failure) -> failure != null)
+                        .toCompletableFuture()
+                        .join());
+        var created = admin.createTopics(topics);
         var refusal = assertThrows(ExecutionException.class, created.all()::get).getCause();
         assertInstanceOf(PolicyViolationException.class, refusal);
         assertTrue(String.valueOf(refusal).contains("state of clients"), String.valueOf(refusal));
