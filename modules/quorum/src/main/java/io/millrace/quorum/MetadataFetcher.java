@@ -60,7 +60,8 @@ final class MetadataFetcher {
     /// Whether the last fetch succeeded.
     private boolean lastFetchSucceeded;
 
-    private long lastControllerResponseNs;
+    /// Also read by other threads.
+    private volatile long lastControllerResponseNs;
 
     private int awaitedNode = ControllerLocator.UNKNOWN;
     private boolean isClosed;
@@ -88,7 +89,7 @@ final class MetadataFetcher {
     /// Sends the next fetch. Its result triggers the one after it, until [#close].
     void fetch() {
         if (isClosed || quorum.diverged().isDone()) return;
-        if (quorum.isController()) lastControllerResponseNs = quorum.clock().monotonicNs();
+        if (quorum.isController()) onControllerContact();
         // the only voter is about to elect itself, and must not continue an image that its log has lost
         boolean isSource = quorum.isController() || quorum.peers().isOnlyVoter();
         int node = isSource ? ControllerLocator.UNKNOWN : controllerLocator.nextRequestTarget();
@@ -97,7 +98,7 @@ final class MetadataFetcher {
             return;
         }
         var base = quorum.image();
-        boolean isChecked = quorum.clock().monotonicNs() - lastControllerResponseNs < OUTAGE_NS;
+        boolean isChecked = isImageChecked();
         needsFullImage |= !isChecked && node == controllerLocator.controllerId();
         var request = new QuorumMessages.FetchMetadataRequest(
                         needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(),
@@ -122,6 +123,17 @@ final class MetadataFetcher {
                         case RpcResult.Failed(var why, var reason) -> onFailure(node, why, reason);
                     }
                 });
+    }
+
+    /// This node is the controller, or has compared its image with the controller's.
+    void onControllerContact() {
+        lastControllerResponseNs = quorum.clock().monotonicNs();
+    }
+
+    /// Whether this node's image is known to be an image of the controller's log. Thread-safe.
+    boolean isImageChecked() {
+        return quorum.clock().monotonicNs() - lastControllerResponseNs < OUTAGE_NS
+                && !quorum.diverged().isDone();
     }
 
     /// Ends a fetch that waits for another node than the controller. That node may be unreachable.
@@ -211,7 +223,7 @@ final class MetadataFetcher {
             needsFullImage = false;
             lastFetchSucceeded = true;
             if (response.leader() == node && (isChecked || response.kind() == QuorumMessages.UpdateKind.IMAGE)) {
-                lastControllerResponseNs = quorum.clock().monotonicNs();
+                onControllerContact();
                 controllerImageListener.accept(quorum.image());
             }
         } catch (UnreadableRecordException | IllegalArgumentException e) {

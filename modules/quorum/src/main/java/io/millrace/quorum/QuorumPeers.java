@@ -186,6 +186,7 @@ public final class QuorumPeers {
         onControllerRoleLost();
         hasFoundController = true;
         controllerLocator.onLeaderElected(context.nodeId());
+        metadataFetcher.onControllerContact();
         Supplier<Set<Integer>> lostNodes = () -> balancer == null ? Set.of() : balancer.lostNodes();
         var reconfiguration = new VoterReconfiguration(
                 context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels, lostNodes);
@@ -464,6 +465,11 @@ public final class QuorumPeers {
     /// @param index a contact only counts if the metadata of the controller was not newer than this index
     public boolean hadQuorumContactWithin(Duration time, long index) {
         return heartbeatSender.hadQuorumContactWithin(time, index);
+    }
+
+    /// Whether the controller's log is known to have the metadata of this node. Thread-safe.
+    public boolean isImageChecked() {
+        return metadataFetcher.isImageChecked();
     }
 
     /// The voters according to the Raft log of this node; empty while it has no open log. Thread-safe.

@@ -48,6 +48,11 @@ public record ClusterPeers(
     }
 
     @Override
+    public boolean isImageChecked() {
+        return quorum.peers().isImageChecked();
+    }
+
+    @Override
     public boolean isLost(int node) {
         return quorum.peers().isLost(node);
     }

@@ -38,6 +38,12 @@ public interface Peers {
     ///              response
     boolean mayAcknowledge(long index);
 
+    /// Whether the quorum is known to have the metadata of this node. After an outage it is not, until the two have
+    /// been compared: the voters may have returned from a snapshot.
+    default boolean isImageChecked() {
+        return true;
+    }
+
     /// Whether `node` has stopped, and so many voters with it that there is no metadata quorum. Then no other node
     /// can lead the partitions of `node`, and its replicas serve readers what they have. For this node itself it
     /// says whether there is no quorum for this reason.

@@ -245,15 +245,16 @@ public final class Backups {
         });
     }
 
-    /// A command that fails is made up for by the next tick. It must not wait for a quorum that is away: that may
-    /// return from a snapshot, and with this time it would take its newer backups for old ones.
+    /// A command that fails is made up for by the next tick. It must not reach a quorum that has returned from a
+    /// snapshot: with this time, that would take its newer backups for old ones.
     private void advance(StoreClock clock) {
         if (clock.equals(StoreClock.NONE)) return;
+        var peers = access.context().peers();
         access.latestImage()
                 .require(
-                        _ -> access.context().peers().mayAcknowledge(Long.MAX_VALUE),
+                        _ -> peers.mayAcknowledge(Long.MAX_VALUE) && peers.isImageChecked(),
                         Failure.Kind.REFUSED,
-                        "this node has no contact with the quorum")
+                        "this node has no contact with the quorum, or has not compared its metadata yet")
                 .then(_ -> access.submit(new StoreCommand.AdvanceStoreClock(clock)))
                 .onFailure(failure -> LOG.debug("the clock of the store was not advanced: {}", failure.message()));
     }

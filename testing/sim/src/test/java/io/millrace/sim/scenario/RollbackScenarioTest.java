@@ -21,7 +21,7 @@ class RollbackScenarioTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {70, 71, 128, 146})
+    @ValueSource(longs = {18, 70, 71, 128, 146})
     void aSurvivorDoesNotMakeTheNewerBackupsOfARestoredVoterLookOld(long seed) {
         assertDoesNotThrow(new RollbackSimulation(seed, true, null)::run);
     }
