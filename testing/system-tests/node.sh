@@ -15,7 +15,7 @@ JAVA="${JAVA_HOME:+$JAVA_HOME/bin/}java"
 
 WORK="$(mktemp -d)"
 PORT=$((20000 + RANDOM % 10000))
-HTTP=$((30000 + RANDOM % 10000))
+HTTP=$((PORT + 100)) # below 32768, where the ports of outgoing connections begin
 mkdir "$WORK/disk" "$WORK/classes"
 "$JAVA"c -d "$WORK/classes" -cp "$MILLRACE/lib/*" "$HERE/Workload.java"
 
