@@ -98,7 +98,10 @@ public final class ClusterFlush {
     /// @param uploadTime after this time the backup is taken, with what has been uploaded
     public Promise<StorageAnswer.Flushed> run(Predicate<PartitionState> isWanted, Duration uploadTime) {
         long startNs = access.nowNs();
-        var listed = access.latestImage().then(image -> {
+        var started = Task.whileTrue(
+                () -> access.check().isStarting() && access.nowNs() - startNs < uploadTime.toNanos(),
+                () -> access.after(POLL_NS).asTask());
+        var listed = started.then(_ -> access.latestImage()).then(image -> {
             image.topics().stream().filter(this::includes).forEach(topic -> add(topic, isWanted));
             wanted.addAll(pending.keySet());
             return image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty() || pending.isEmpty()
