@@ -98,6 +98,15 @@ public final class StoreAccess {
         return held.isEmpty() ? "it has not been compared with the metadata yet" : held;
     }
 
+    /// Whether this node has just started, and has yet to check the store or to compare it with the metadata.
+    public boolean isStarting() {
+        if (!check.hasPassed()) return check.isStarting();
+        return check.isSoonAfterStart()
+                && !config().isReadOnly()
+                && !holds.isCurrent()
+                && holds.problem(this).isEmpty();
+    }
+
     /// Completes when this loop's image has everything that the controller had decided before the call.
     public Task<ClusterImage> latestImage() {
         return submit(new StoreCommand.AdvanceStoreClock(StoreClock.NONE));

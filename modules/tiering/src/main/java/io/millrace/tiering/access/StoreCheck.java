@@ -112,8 +112,12 @@ public final class StoreCheck {
     }
 
     /// Whether the first check has no result yet, and is not overdue.
-    public boolean isStarting() {
-        return status.equals(UNCHECKED) && clock.monotonicNs() - createdNs < FIRST_CHECK_NS;
+    boolean isStarting() {
+        return status.equals(UNCHECKED) && isSoonAfterStart();
+    }
+
+    boolean isSoonAfterStart() {
+        return clock.monotonicNs() - createdNs < FIRST_CHECK_NS;
     }
 
     /// For the choice of leaders. Only checks count, since a node that leads nothing has no other writes.

@@ -98,15 +98,12 @@ public final class ClusterFlush {
     /// @param uploadTime after this time the backup is taken, with what has been uploaded
     public Promise<StorageAnswer.Flushed> run(Predicate<PartitionState> isWanted, Duration uploadTime) {
         long startNs = access.nowNs();
-        var started = Task.whileTrue(
-                () -> access.check().isStarting() && access.nowNs() - startNs < uploadTime.toNanos(),
-                () -> access.after(POLL_NS).asTask());
-        var listed = started.then(_ -> access.latestImage()).then(image -> {
+        var listed = access.latestImage().then(image -> {
             image.topics().stream().filter(this::includes).forEach(topic -> add(topic, isWanted));
             wanted.addAll(pending.keySet());
             return image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty() || pending.isEmpty()
                     ? Task.done()
-                    : takeCut();
+                    : awaitStart().then(_ -> takeCut());
         });
         var uploaded = listed.then(_ -> {
             hopefulNs = access.nowNs();
@@ -116,7 +113,8 @@ public final class ClusterFlush {
                             && access.nowNs() - startNs < uploadTime.toNanos(),
                     this::askLeaders);
         });
-        var checked = uploaded.then(_ -> backUp(access.nowNs())).result().flatMap(result -> {
+        var ready = uploaded.then(_ -> awaitStart());
+        var checked = ready.then(_ -> backUp(access.nowNs())).result().flatMap(result -> {
             reportPending();
             switch (result) {
                 case Result.Success<Long>(var wallMs) -> {
@@ -162,6 +160,11 @@ public final class ClusterFlush {
     @Nullable
     Backup backup() {
         return taken;
+    }
+
+    /// A node that has just started cannot take a backup yet.
+    private Task<?> awaitStart() {
+        return Task.whileTrue(access::isStarting, () -> access.after(POLL_NS).asTask());
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last

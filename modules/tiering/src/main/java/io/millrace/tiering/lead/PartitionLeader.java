@@ -177,7 +177,7 @@ final class PartitionLeader {
     }
 
     private String uploadProblem(Replica partition, long target) {
-        if (access.check().isStarting()) return "";
+        if (access.isStarting()) return "";
         var context = access.context();
         var ofNode = access.uploadProblem();
         if (!ofNode.isEmpty()) return "node %d cannot use the store: %s".formatted(context.nodeId(), ofNode);

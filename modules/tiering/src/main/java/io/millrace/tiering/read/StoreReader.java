@@ -158,7 +158,8 @@ public final class StoreReader implements RemoteReader {
 
     @Override
     public boolean keepsHistory() {
-        return !access.config().history().isZero() && access.uploadProblem().isEmpty();
+        return !access.config().history().isZero()
+                && (access.isStarting() || access.uploadProblem().isEmpty());
     }
 
     @Override

@@ -8,19 +8,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.request.Access;
 import io.millrace.sim.store.StoreFault;
+import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.report.StorageQueries;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/// A flush that begins before a node has finished its first check of the store.
-class FlushAfterStartTest {
+/// Work that begins before a node has checked the store, and compared it with the metadata.
+class StoreAfterStartTest {
 
     @Test
-    void waitsForTheLeader() {
+    void aFlushWaitsForTheLeader() {
         var cluster = startWith(2, StoreFault.SLOW);
         cluster.createTopic("orders");
         cluster.write("orders", 1);
@@ -30,14 +36,14 @@ class FlushAfterStartTest {
     }
 
     @Test
-    void waitsForTheNodeThatTakesTheBackup() {
+    void aFlushWaitsForTheNodeThatTakesTheBackup() {
         var cluster = startWith(1, StoreFault.SLOW);
 
         assertEquals(List.of(), flush(cluster).problems());
     }
 
     @Test
-    void givesUpIfTheStoreDoesNotRespond() {
+    void aFlushGivesUpIfTheStoreDoesNotRespond() {
         var cluster = startWith(2, StoreFault.DROPPED);
         cluster.createTopic("orders");
         cluster.write("orders", 1);
@@ -48,18 +54,51 @@ class FlushAfterStartTest {
         assertTrue(problems.getFirst().contains("node 2 cannot use the store"), problems::toString);
     }
 
-    /// The requests of the node's checks have this fault.
+    @Test
+    void aFlushWaitsForTheFirstComparison() {
+        var listings = new AtomicInteger();
+        var cluster = new TieredCluster(100_000, request -> {
+            boolean isComparison = request.node() == 2 && request.key().startsWith(ObjectKeys.BACKUPS);
+            return isComparison && listings.incrementAndGet() <= 60 ? StoreFault.THROTTLED : StoreFault.NONE;
+        });
+        cluster.createTopic("orders");
+        cluster.write("orders", 1);
+
+        assertEquals(List.of(), flush(cluster).problems());
+    }
+
+    /// Otherwise retention and DeleteRecords would not wait for the upload.
+    @Test
+    void theHistoryCountsUntilTheFirstCheckFails() {
+        var limits = new TieringConfig.Limits(100_000, Long.MAX_VALUE, Long.MAX_VALUE);
+        var cluster = new TieredCluster(limits, Duration.ofDays(1), inChecksOf(2, StoreFault.DROPPED));
+        cluster.createTopic("orders");
+        var tiering = Objects.requireNonNull(brokerOf(cluster, 2).tiering());
+        var reader = tiering.forQueries().loops().all().getFirst().reader();
+
+        assertTrue(reader.keepsHistory());
+        cluster.await("the check fails", () -> !reader.keepsHistory());
+    }
+
     private static TieredCluster startWith(int node, StoreFault fault) {
-        return new TieredCluster(100_000, request -> {
+        return new TieredCluster(100_000, inChecksOf(node, fault));
+    }
+
+    private static Function<StoreRequest, StoreFault> inChecksOf(int node, StoreFault fault) {
+        return request -> {
             boolean isCheck =
                     request.key().startsWith(ObjectKeys.CHECKS) || request.key().equals(ObjectKeys.OWNER);
             return request.node() == node && isCheck ? fault : StoreFault.NONE;
-        });
+        };
+    }
+
+    private static BrokerRuntime brokerOf(TieredCluster cluster, int node) {
+        return Objects.requireNonNull(
+                TestCluster.process(cluster.nodes.node(node)).brokerRuntime());
     }
 
     private static StorageAnswer.Flushed flush(TieredCluster cluster) {
-        var broker = Objects.requireNonNull(
-                TestCluster.process(cluster.nodes.node(1)).brokerRuntime());
+        var broker = brokerOf(cluster, 1);
         var tiering = Objects.requireNonNull(broker.tiering()).forQueries();
         var access = tiering.loops().all().getFirst().context().access();
         var queries = new StorageQueries(access.context(), broker.shards(), tiering);
