@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,16 +46,16 @@ class CompactionModelTest {
         var given = Long.getLong("millrace.seed");
         if (given != null) return List.of(given);
         var random = new Random();
-        var seeds = new ArrayList<>(List.of(1L, 2L, 3L));
+        // with seed 116, a crashed compaction gets further than the next compaction
+        var seeds = new ArrayList<>(List.of(1L, 2L, 3L, 116L));
         for (int i = 0; i < Integer.getInteger("millrace.seeds", Seeds.count(20)); i++) seeds.add(random.nextLong());
         return seeds;
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void compactionKeepsWhatANaiveCompactionKeeps(long seed) throws IOException {
-        System.out.println("seed " + seed);
-        new Run(seed).run();
+    void compactionKeepsWhatANaiveCompactionKeeps(long seed) {
+        assertDoesNotThrow(() -> new Run(seed).run(), "seed " + seed);
     }
 
     private static final class Run {
@@ -64,6 +65,7 @@ class CompactionModelTest {
         private final LogCleaner.Limits limits;
         private final TreeMap<Long, Put> puts = new TreeMap<>();
         private final Set<Long> aborted = new HashSet<>();
+        private final Set<Put> removedBeforeCrash = new HashSet<>();
         private final Map<Long, List<Long>> open = new TreeMap<>();
         private final Map<Long, Integer> sequences = new HashMap<>();
         private long nextProducer = 100;
@@ -197,7 +199,9 @@ class CompactionModelTest {
             cleaned(done.get());
         }
 
+        /// A compaction that crashes does not record how far it got, so the next compaction may end earlier.
         private void crashWhileCleaning() throws IOException {
+            var removed = new HashSet<>(left());
             disk.crashAfter(random.nextInt(40));
             try {
                 log.clean(stable(), limits);
@@ -207,6 +211,9 @@ class CompactionModelTest {
             log.rig.kill();
             disk.restart(random.nextBoolean() ? random : null);
             log.rig.open();
+            checkKept(stable());
+            left().forEach(removed::remove);
+            removedBeforeCrash.addAll(removed);
         }
 
         private void reopen() throws IOException {
@@ -277,11 +284,17 @@ class CompactionModelTest {
         /// Checks that before `end` only the last record of every key remains, tombstones possibly among them.
         private void checkLeft(long end) throws IOException {
             var last = lastOfEveryKey(end);
-            var left = new HashSet<Put>();
-            for (var one : left()) if (one.offset() < end) left.add(one);
-            for (var one : left) assertEquals(last.get(one.key()), one, "should have gone, up to " + end);
-            for (var one : last.values()) {
-                assertTrue(one.value().isEmpty() || left.contains(one), () -> one + " should be there");
+            for (var one : left())
+                if (one.offset() < end) assertEquals(last.get(one.key()), one, "should have gone, up to " + end);
+            checkKept(end);
+        }
+
+        /// Checks that a compaction up to `end` has not removed the last value of a key.
+        private void checkKept(long end) throws IOException {
+            var left = new HashSet<>(left());
+            for (var last : lastOfEveryKey(end).values()) {
+                boolean mayBeGone = last.value().isEmpty() || removedBeforeCrash.contains(last);
+                assertTrue(mayBeGone || left.contains(last), () -> last + " should be there");
             }
         }
 
