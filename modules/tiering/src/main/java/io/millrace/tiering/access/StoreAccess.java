@@ -27,6 +27,7 @@ public final class StoreAccess {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreAccess.class);
     private static final RetryDelay RETRY_DELAY = new RetryDelay(100, 10_000);
+    private static final long START_POLL_NS = Duration.ofMillis(100).toNanos();
 
     private final Shard shard;
     private final ShardContext context;
@@ -100,11 +101,16 @@ public final class StoreAccess {
 
     /// Whether this node has just started, and has yet to check the store or to compare it with the metadata.
     public boolean isStarting() {
-        if (!check.hasPassed()) return check.isStarting();
+        if (!check.hasPassed()) return check.isFirstCheckPending();
         return check.isSoonAfterStart()
                 && !config().isReadOnly()
                 && !holds.isCurrent()
                 && holds.problem(this).isEmpty();
+    }
+
+    /// Completes when this node [is not starting][#isStarting] any more.
+    public Task<?> awaitStart() {
+        return Task.whileTrue(this::isStarting, () -> after(START_POLL_NS).asTask());
     }
 
     /// Completes when this loop's image has everything that the controller had decided before the call.

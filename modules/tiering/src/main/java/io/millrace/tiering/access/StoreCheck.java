@@ -56,8 +56,9 @@ public final class StoreCheck {
     /// One false response must not hand the store of another cluster to this cluster.
     private static final int MISSES_BEFORE_CLAIM = 3;
 
-    /// The first check may take so long: it makes many requests, and may wait for another node to claim the store.
-    private static final long FIRST_CHECK_NS = TimeUnit.SECONDS.toNanos(15);
+    /// The first check and the first comparison may take so long: they make many requests, and may wait for another
+    /// node to claim the store.
+    private static final long START_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final ObjectStore store;
     private final GenerationFence fence;
@@ -112,12 +113,12 @@ public final class StoreCheck {
     }
 
     /// Whether the first check has no result yet, and is not overdue.
-    boolean isStarting() {
+    boolean isFirstCheckPending() {
         return status.equals(UNCHECKED) && isSoonAfterStart();
     }
 
     boolean isSoonAfterStart() {
-        return clock.monotonicNs() - createdNs < FIRST_CHECK_NS;
+        return clock.monotonicNs() - createdNs < START_NS;
     }
 
     /// For the choice of leaders. Only checks count, since a node that leads nothing has no other writes.
@@ -232,7 +233,7 @@ public final class StoreCheck {
     private Result<Boolean> checkIsFirstNode() {
         int first = image.get().nodes().stream().mapToInt(Node::id).min().orElse(-1);
         if (first == nodeId) return Result.of(true);
-        if (first < 0 || isStarting()) return Result.failed(UNCHECKED.problem());
+        if (first < 0 || isFirstCheckPending()) return Result.failed(UNCHECKED.problem());
         return Result.failed(
                 Failure.Kind.REFUSED,
                 ("node %d has not claimed it for this cluster. Start that node with the same store as this node,"

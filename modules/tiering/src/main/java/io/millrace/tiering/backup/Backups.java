@@ -158,12 +158,15 @@ public final class Backups {
         return duty.isOnDuty(access.image());
     }
 
-    /// Fails unless a flush can work: the store responds and is this cluster's, and the quorum responds.
+    /// Fails unless a flush can work: the store responds and is this cluster's, and the quorum responds. Just
+    /// after a start the store may have no owner yet, which the flush waits for.
     public Task<?> probe() {
+        boolean isStarting = access.isStarting();
         var owner = new StoredBackups(access.store(), access.loop(), access::onFileThread).owner();
         return access.latestImage()
                 .then(image -> owner.require(
-                        id -> id.equals(image.clusterId()) && !access.holds().isBehind(),
+                        id -> (id.isEmpty() ? isStarting : id.equals(image.clusterId()))
+                                && !access.holds().isBehind(),
                         Failure.Kind.REFUSED,
                         "the store is not this cluster's, or has a newer backup"));
     }

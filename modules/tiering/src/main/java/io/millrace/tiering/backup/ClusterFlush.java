@@ -103,7 +103,7 @@ public final class ClusterFlush {
             wanted.addAll(pending.keySet());
             return image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty() || pending.isEmpty()
                     ? Task.done()
-                    : awaitStart().then(_ -> takeCut());
+                    : access.awaitStart().then(_ -> takeCut());
         });
         var uploaded = listed.then(_ -> {
             hopefulNs = access.nowNs();
@@ -113,7 +113,7 @@ public final class ClusterFlush {
                             && access.nowNs() - startNs < uploadTime.toNanos(),
                     this::askLeaders);
         });
-        var ready = uploaded.then(_ -> awaitStart());
+        var ready = uploaded.then(_ -> access.awaitStart());
         var checked = ready.then(_ -> backUp(access.nowNs())).result().flatMap(result -> {
             reportPending();
             switch (result) {
@@ -160,11 +160,6 @@ public final class ClusterFlush {
     @Nullable
     Backup backup() {
         return taken;
-    }
-
-    /// A node that has just started cannot take a backup yet.
-    private Task<?> awaitStart() {
-        return Task.whileTrue(access::isStarting, () -> access.after(POLL_NS).asTask());
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last

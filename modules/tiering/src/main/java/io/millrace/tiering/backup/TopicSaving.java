@@ -107,7 +107,7 @@ public final class TopicSaving {
     public <T> Task<T> whileSaved(
             List<Uuid> topics, Duration commitWait, BiFunction<SavedTopics, List<TopicLock>, Task<T>> work) {
         var groups = backups.runningGroups();
-        var probed = access.within(PROBE_TIME, backups.probe());
+        var probed = access.awaitStart().then(_ -> access.within(PROBE_TIME, backups.probe()));
         return locks.during(
                 topics,
                 false,

@@ -46,6 +46,10 @@ final class DiscardStep {
     }
 
     Promise<StorageAnswer> run() {
+        return access.awaitStart().result().flatMap(_ -> discard());
+    }
+
+    private Promise<StorageAnswer> discard() {
         var reserved = ReservedTopics.findAny(access.image());
         if (reserved.isPresent())
             return Promise.completed(new StorageAnswer.Failed(

@@ -83,11 +83,11 @@ public final class TopicRestore {
         });
     }
 
-    /// A node that has just started has yet to check the store.
+    /// A node that has just started has yet to check the store, or to repeat a check that has failed.
     private Task<?> awaitStore() {
         long startNs = access.nowNs();
         return Task.whileTrue(
-                () -> !access.check().mayWrite() && access.nowNs() - startNs < WAIT_NS,
+                () -> access.isStarting() || (!access.check().mayWrite() && access.nowNs() - startNs < WAIT_NS),
                 () -> access.after(access.backoffNs(1)).asTask());
     }
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
+import io.millrace.model.Result;
+import io.millrace.model.Task;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.node.partition.BrokerRuntime;
@@ -14,12 +16,14 @@ import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.report.StorageQueries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// Work that begins before a node has checked the store, and compared it with the metadata.
@@ -67,14 +71,48 @@ class StoreAfterStartTest {
         assertEquals(List.of(), flush(cluster).problems());
     }
 
+    @Test
+    void aTopicIsSavedBeforeItsDeletion() {
+        var cluster = startWith(1, StoreFault.SLOW);
+        cluster.createTopic("orders");
+        cluster.write("orders", 1);
+        var topics = List.of(cluster.nodes.image().topic("orders").orElseThrow().id());
+
+        var problem = onNode1(
+                cluster,
+                backups -> backups.saving().whileSaved(topics, Duration.ZERO, (saved, _) -> Task.of(saved.problem())));
+
+        assertEquals(Result.of(""), problem);
+        assertEquals(1, cluster.remote("orders").endOffset());
+    }
+
+    /// A shutdown flushes only after this probe.
+    @Test
+    void aStoreThatIsNotClaimedYetPassesTheProbe() {
+        var cluster = startWith(1, StoreFault.SLOW);
+
+        assertEquals(
+                "", onNode1(cluster, backups -> backups.probe().map(_ -> true)).problem());
+    }
+
+    @Test
+    void aDiscardWaitsForTheFirstCheck() {
+        // node 2 cannot finish its check before node 1 has claimed the store
+        var cluster = startWith(1, StoreFault.SLOW);
+
+        var answer =
+                asking(cluster, 2, new StorageQuery.Discard("", true, false)).get();
+
+        assertInstanceOf(StorageAnswer.Discarded.class, answer, answer::toString);
+    }
+
     /// Otherwise retention and DeleteRecords would not wait for the upload.
     @Test
     void theHistoryCountsUntilTheFirstCheckFails() {
         var limits = new TieringConfig.Limits(100_000, Long.MAX_VALUE, Long.MAX_VALUE);
         var cluster = new TieredCluster(limits, Duration.ofDays(1), inChecksOf(2, StoreFault.DROPPED));
         cluster.createTopic("orders");
-        var tiering = Objects.requireNonNull(brokerOf(cluster, 2).tiering());
-        var reader = tiering.forQueries().loops().all().getFirst().reader();
+        var reader = storeOf(cluster, 2).loops().all().getFirst().reader();
 
         assertTrue(reader.keepsHistory());
         cluster.await("the check fails", () -> !reader.keepsHistory());
@@ -97,17 +135,35 @@ class StoreAfterStartTest {
                 TestCluster.process(cluster.nodes.node(node)).brokerRuntime());
     }
 
-    private static StorageAnswer.Flushed flush(TieredCluster cluster) {
-        var broker = brokerOf(cluster, 1);
-        var tiering = Objects.requireNonNull(broker.tiering()).forQueries();
-        var access = tiering.loops().all().getFirst().context().access();
-        var queries = new StorageQueries(access.context(), broker.shards(), tiering);
-        for (int polls = 0; polls < 300; polls++) {
+    private static StorageQueries.Store storeOf(TieredCluster cluster, int node) {
+        return Objects.requireNonNull(brokerOf(cluster, node).tiering()).forQueries();
+    }
+
+    private static <T> Result<T> onNode1(TieredCluster cluster, Function<Backups, Task<T>> work) {
+        var backups = storeOf(cluster, 1).backups();
+        var result = new Promise<Result<T>>();
+        backups.loop().execute(() -> work.apply(backups).thenAccept(result::complete));
+        return cluster.client.await(result);
+    }
+
+    private static Supplier<StorageAnswer> asking(TieredCluster cluster, int node, StorageQuery query) {
+        var store = storeOf(cluster, node);
+        var access = store.loops().all().getFirst().context().access();
+        var queries =
+                new StorageQueries(access.context(), brokerOf(cluster, node).shards(), store);
+        return () -> {
             var answer = new Promise<StorageAnswer>();
             access.loop()
-                    .execute(() -> queries.answer(access.shard(), new StorageQuery.Flush(1), Access.UNLIMITED)
+                    .execute(() -> queries.answer(access.shard(), query, Access.UNLIMITED)
                             .thenAccept(answer::complete));
-            var flushed = assertInstanceOf(StorageAnswer.Flushed.class, cluster.client.await(answer));
+            return cluster.client.await(answer);
+        };
+    }
+
+    private static StorageAnswer.Flushed flush(TieredCluster cluster) {
+        var progress = asking(cluster, 1, new StorageQuery.Flush(1));
+        for (int polls = 0; polls < 300; polls++) {
+            var flushed = assertInstanceOf(StorageAnswer.Flushed.class, progress.get());
             if (flushed.isDone()) return flushed;
             cluster.runFor(100);
         }
