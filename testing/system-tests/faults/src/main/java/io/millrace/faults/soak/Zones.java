@@ -30,7 +30,8 @@ final class Zones {
     private static final Map<String, Object> SHORT_TIMEOUTS = Map.of(
             "request.timeout.ms", 2_000,
             "socket.connection.setup.timeout.ms", 2_000L,
-            "socket.connection.setup.timeout.max.ms", 4_000L);
+            "socket.connection.setup.timeout.max.ms", 2_000L,
+            "reconnect.backoff.ms", 1_000L);
 
     private final Findings findings = new Findings(System.nanoTime());
     private final WriteLatency javaWaits = new WriteLatency();
