@@ -102,10 +102,7 @@ public final class StoreAccess {
     /// Whether this node has just started, and has yet to check the store or to compare it with the metadata.
     public boolean isStarting() {
         if (!check.hasPassed()) return check.isFirstCheckPending();
-        return check.isSoonAfterStart()
-                && !config().isReadOnly()
-                && !holds.isCurrent()
-                && holds.problem(this).isEmpty();
+        return check.isSoonAfterStart() && !config().isReadOnly() && !holds.isCurrent() && !holds.isBehind();
     }
 
     /// Completes when this node [is not starting][#isStarting] any more.

@@ -67,7 +67,6 @@ public final class StoreCheck {
     private final Clock clock;
     private final int nodeId;
     private final Supplier<ClusterImage> image;
-    private final long createdNs;
     private int failures;
     private boolean isClosed;
     private boolean hasTriedAllRequests;
@@ -80,6 +79,9 @@ public final class StoreCheck {
     private volatile boolean isOwner;
     private volatile long confirmedNs;
     private volatile CheckHistory history;
+
+    /// When the first check began, which may be long after the node did. Until then, when the node began.
+    private volatile long firstCheckNs;
 
     /// Written and read by all loops.
     private final AtomicReference<@Nullable RefusedWrite> refusedWrite = new AtomicReference<>();
@@ -94,9 +96,9 @@ public final class StoreCheck {
         this.clock = context.clock();
         this.nodeId = context.nodeId();
         this.image = shard::image;
-        this.createdNs = clock.monotonicNs();
+        this.firstCheckNs = clock.monotonicNs();
         this.history = new CheckHistory(
-                config.tick().plusMillis(2L * RETRY_DELAY.maxMs()).toNanos(), false, createdNs, createdNs);
+                config.tick().plusMillis(2L * RETRY_DELAY.maxMs()).toNanos(), false, firstCheckNs, firstCheckNs);
     }
 
     /// For operators: the result of the last check, or a recent refusal of a write.
@@ -118,7 +120,7 @@ public final class StoreCheck {
     }
 
     boolean isSoonAfterStart() {
-        return clock.monotonicNs() - createdNs < START_NS;
+        return clock.monotonicNs() - firstCheckNs < START_NS;
     }
 
     /// For the choice of leaders. Only checks count, since a node that leads nothing has no other writes.
@@ -149,6 +151,11 @@ public final class StoreCheck {
 
     /// Checks now and from then on. Runs on the loop.
     public void start(String clusterId) {
+        firstCheckNs = clock.monotonicNs();
+        checkRepeatedly(clusterId);
+    }
+
+    private void checkRepeatedly(String clusterId) {
         long startedNs = clock.monotonicNs();
         if (!hasPassed() || config.isReadOnly() || startedNs - probedNs >= MIN_WRITE_INTERVAL_NS) probedNs = startedNs;
         check(clusterId, startedNs).thenAccept(result -> {
@@ -158,7 +165,7 @@ public final class StoreCheck {
             failures = status.isUsable() ? 0 : failures + 1;
             loop.schedule(
                     status.isUsable() ? config.tick().toNanos() : RETRY_DELAY.afterNs(failures),
-                    () -> start(clusterId));
+                    () -> checkRepeatedly(clusterId));
         });
     }
 

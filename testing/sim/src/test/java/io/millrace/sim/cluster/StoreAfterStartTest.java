@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.Result;
 import io.millrace.model.Task;
@@ -14,9 +15,14 @@ import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.request.Access;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
+import io.millrace.tiering.access.Hold;
+import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.StoreCheck;
 import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.backup.Backups;
+import io.millrace.tiering.lead.ShardTiering;
 import io.millrace.tiering.report.StorageQueries;
 import java.time.Duration;
 import java.util.List;
@@ -60,11 +66,7 @@ class StoreAfterStartTest {
 
     @Test
     void aFlushWaitsForTheFirstComparison() {
-        var listings = new AtomicInteger();
-        var cluster = new TieredCluster(100_000, request -> {
-            boolean isComparison = request.node() == 2 && request.key().startsWith(ObjectKeys.BACKUPS);
-            return isComparison && listings.incrementAndGet() <= 60 ? StoreFault.THROTTLED : StoreFault.NONE;
-        });
+        var cluster = new TieredCluster(100_000, inFirstComparisonsOf(2));
         cluster.createTopic("orders");
         cluster.write("orders", 1);
 
@@ -109,13 +111,56 @@ class StoreAfterStartTest {
     /// Otherwise retention and DeleteRecords would not wait for the upload.
     @Test
     void theHistoryCountsUntilTheFirstCheckFails() {
-        var limits = new TieringConfig.Limits(100_000, Long.MAX_VALUE, Long.MAX_VALUE);
-        var cluster = new TieredCluster(limits, Duration.ofDays(1), inChecksOf(2, StoreFault.DROPPED));
+        var cluster = startWithHistory(inChecksOf(2, StoreFault.DROPPED));
         cluster.createTopic("orders");
-        var reader = storeOf(cluster, 2).loops().all().getFirst().reader();
+        var reader = tieringOf(cluster, 2).reader();
 
         assertTrue(reader.keepsHistory());
         cluster.await("the check fails", () -> !reader.keepsHistory());
+    }
+
+    @Test
+    void theHistoryCountsWhileDeletionsAreHeld() {
+        var cluster = startWithHistory(inFirstComparisonsOf(2));
+        cluster.createTopic("orders");
+        var access = tieringOf(cluster, 2).context().access();
+        cluster.await("the check passes", access.check()::hasPassed);
+        var partition =
+                new PartitionId(access.image().topic("orders").orElseThrow().id(), 0);
+
+        access.holds().onListed(access.holds().all(), List.of(new Hold(Hold.Reason.MISSING, partition)));
+
+        assertFalse(access.holds().isCurrent());
+        assertTrue(tieringOf(cluster, 2).reader().keepsHistory());
+    }
+
+    /// A node that restores its cluster checks the store only afterwards.
+    @Test
+    void aLateFirstCheckGetsItsTime() {
+        var cluster = new TieredCluster();
+        var node = tieringOf(cluster, 2).context().access();
+        var check = new StoreCheck(node.store(), node.config(), 0, node.shard(), node.context());
+        var access = new StoreAccess(node.shard(), node.context(), node.store(), check, new Holds(), node.config(), 1);
+        cluster.runFor(20_000);
+        cluster.fail(request -> request.node() == 2, StoreFault.DROPPED);
+
+        node.loop().execute(() -> check.start(node.image().clusterId()));
+        cluster.runFor(100);
+
+        assertTrue(access.isStarting());
+    }
+
+    private static TieredCluster startWithHistory(Function<StoreRequest, StoreFault> faults) {
+        var limits = new TieringConfig.Limits(100_000, Long.MAX_VALUE, Long.MAX_VALUE);
+        return new TieredCluster(limits, Duration.ofDays(1), faults);
+    }
+
+    private static Function<StoreRequest, StoreFault> inFirstComparisonsOf(int node) {
+        var listings = new AtomicInteger();
+        return request -> {
+            boolean isComparison = request.node() == node && request.key().startsWith(ObjectKeys.BACKUPS);
+            return isComparison && listings.incrementAndGet() <= 60 ? StoreFault.THROTTLED : StoreFault.NONE;
+        };
     }
 
     private static TieredCluster startWith(int node, StoreFault fault) {
@@ -139,6 +184,10 @@ class StoreAfterStartTest {
         return Objects.requireNonNull(brokerOf(cluster, node).tiering()).forQueries();
     }
 
+    private static ShardTiering tieringOf(TieredCluster cluster, int node) {
+        return storeOf(cluster, node).loops().all().getFirst();
+    }
+
     private static <T> Result<T> onNode1(TieredCluster cluster, Function<Backups, Task<T>> work) {
         var backups = storeOf(cluster, 1).backups();
         var result = new Promise<Result<T>>();
@@ -148,7 +197,7 @@ class StoreAfterStartTest {
 
     private static Supplier<StorageAnswer> asking(TieredCluster cluster, int node, StorageQuery query) {
         var store = storeOf(cluster, node);
-        var access = store.loops().all().getFirst().context().access();
+        var access = tieringOf(cluster, node).context().access();
         var queries =
                 new StorageQueries(access.context(), brokerOf(cluster, node).shards(), store);
         return () -> {
