@@ -1,6 +1,6 @@
 # Builds the image from the sources, on any system with Docker or Podman:
 #
-#   docker build -t millrace:0.6.0 .
+#   docker build -t millrace:0.7.0 .
 #
 # Maven writes the image as an archive (ContainerImage in dist). The last stage has its files and its configuration.
 FROM docker.io/library/maven:3.9-eclipse-temurin-25 AS build
@@ -17,7 +17,7 @@ RUN tar xf /source/dist/target/packages/millrace-*-image.tar \
 FROM scratch
 COPY --from=build /image/ /
 LABEL org.opencontainers.image.title=Millrace \
-      org.opencontainers.image.version=0.6.0 \
+      org.opencontainers.image.version=0.7.0 \
       org.opencontainers.image.licenses=Apache-2.0
 USER 10001:10001
 ENV PATH=/usr/bin:/bin LANG=C.UTF-8

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.millrace</groupId>
   <artifactId>millrace</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Millrace</name>
   <description>A distributed message queue that speaks Kafka's protocol. ARCHITECTURE.md describes the modules.</description>

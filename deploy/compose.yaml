@@ -1,7 +1,7 @@
 # A cluster of three nodes with Prometheus, Grafana and a Kafka UI, to try things out. Only this machine can connect,
 # and nobody has to log in.
 #
-#   docker load -i millrace-0.6.0-image.tar
+#   docker load -i millrace-0.7.0-image.tar
 #   docker compose up
 #
 #   localhost:9092           Kafka clients on this machine; in the network of Compose: millrace-1:9092
@@ -14,7 +14,7 @@
 name: millrace
 
 x-node: &node
-  image: millrace:0.6.0
+  image: millrace:0.7.0
   environment:
     # What the nodes authenticate each other with: 64 hexadecimal digits, as `openssl rand -hex 32` prints them.
     MILLRACE_TOKEN: ${MILLRACE_TOKEN:-6d696c6c72616365206f6e2074686973206d616368696e65206f6e6c79212121}

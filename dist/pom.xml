@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.millrace</groupId>
     <artifactId>millrace</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>dist</artifactId>
   <description>The distribution: bin/, lib/, docs/ and examples/. Holds the tests of the launcher and of the module structure.</description>

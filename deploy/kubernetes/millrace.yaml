@@ -341,7 +341,7 @@ spec:
           configMap: {name: millrace, optional: true}
       containers:
         - name: millrace
-          image: millrace:0.6.0
+          image: millrace:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/bin/sh, -eu]
           securityContext:

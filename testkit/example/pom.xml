@@ -15,7 +15,7 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>3.9.1</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.5.18</version></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.10.2</version><scope>test</scope></dependency>
-    <dependency><groupId>io.millrace</groupId><artifactId>millrace-test</artifactId><version>0.6.0</version><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-test</artifactId><version>0.7.0</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <testSourceDirectory>test</testSourceDirectory>
