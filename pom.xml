@@ -55,41 +55,40 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <kafka.version>4.4.0</kafka.version>
-    <!-- The codecs in the versions that kafka-clients needs. -->
-    <zstd.version>1.5.7-17</zstd.version>
-    <lz4.version>1.11.2</lz4.version>
-    <snappy.version>1.1.10.7</snappy.version>
-    <re2j.version>1.8</re2j.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <re2j.version>1.9</re2j.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <tinylog.version>2.7.0</tinylog.version>
+    <tinylog.version>2.8.1</tinylog.version>
     <picocli.version>4.7.7</picocli.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <snakeyaml.version>3.2</snakeyaml.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <jetty.version>12.1.15</jetty.version>
     <avro.version>1.12.2</avro.version>
-    <wire.version>6.4.7</wire.version>
-    <protobuf.version>4.33.2</protobuf.version>
+    <wire.version>7.2.2</wire.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
-    <jackson.version>3.2.4</jackson.version>
-    <nimbus.version>10.11</nimbus.version>
+    <jackson.version>3.3.1</jackson.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
-    <amqp-client.version>5.38.0</amqp-client.version>
+    <amqp-client.version>5.39.0</amqp-client.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <azure-blob.version>12.35.0</azure-blob.version>
-    <msal4j.version>1.23.1</msal4j.version>
-    <jackson2.version>2.22.1</jackson2.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <azure-blob.version>12.37.3</azure-blob.version>
+    <msal4j.version>1.26.1</msal4j.version>
+    <jackson2.version>2.23.1</jackson2.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <jazzer.version>0.30.0</jazzer.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <kubernetes-client.version>25.0.0</kubernetes-client.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <jol.version>0.17</jol.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- The quick tier of tests; the profiles full and nightly are the others (HACKING.md). -->
     <tests.tier>quick</tests.tier>
@@ -205,7 +204,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
         <!-- A KDC for tests, without what its shell and its logins with tokens need. -->
-        <groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>2.1.0</version>
+        <groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>2.1.2</version>
         <exclusions>
           <exclusion><groupId>org.apache.kerby</groupId><artifactId>token-provider</artifactId></exclusion>
           <exclusion><groupId>org.jline</groupId><artifactId>*</artifactId></exclusion>
@@ -227,16 +226,16 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
-        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -268,7 +267,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <skipTests>${tests.deferred}</skipTests>
           <argLine>-Xmx1g @{argLine} ${tests.jit} -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:ReservedCodeCacheSize=240m</argLine>
@@ -298,7 +297,7 @@
         <!-- mvn spotless:apply, with Maven itself on JDK 25. The module lint checks the format. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>

@@ -14,7 +14,7 @@ SCRATCH = Path(os.environ.get("BENCH_DIR", "/tmp/bench")).absolute()
 CLIENT_JARS = SCRATCH / "lib-client"
 LAUNCHER = Path(os.environ.get("BENCH_MILLRACE") or ROOT).absolute() / "bin/millrace"
 MILLRACE_JARS = Path(os.environ.get("BENCH_MILLRACE") or ROOT / "dist/target/millrace").absolute() / "lib"
-COPY_DEPENDENCIES = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
+COPY_DEPENDENCIES = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies"
 
 
 def log(text):

@@ -62,11 +62,10 @@
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
     <!-- What the client needs in addition if it logs in with tokens. -->
     <dependency>
-      <groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version><scope>test</scope>
+      <groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.7</version><scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.21.7</version>
-      <scope>test</scope>
+      <groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope>
     </dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>slf4j-tinylog</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>tinylog-impl</artifactId><scope>test</scope></dependency>

@@ -12,7 +12,7 @@ import java.util.List;
 /// here. A test compares the two.
 final class RuntimeLibraries {
 
-    private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies";
+    private static final String COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies";
 
     private final List<Library> libraries;
     private final Path lib;
