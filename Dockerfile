@@ -3,7 +3,7 @@
 #   docker build -t millrace:0.7.0 .
 #
 # Maven writes the image as an archive (ContainerImage in dist). The last stage has its files and its configuration.
-FROM docker.io/library/maven:3.9-eclipse-temurin-25 AS build
+FROM docker.io/library/maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /source
 COPY . .
 RUN apt-get -qq update \

@@ -240,6 +240,18 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration><rules><requireMavenVersion><version>3.10</version></requireMavenVersion></rules></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- It is not marked as thread-safe, and .mvn/jvm.config hides the warning that each module would get: it
              writes its cache of JDKs for this pom, before any module starts. -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -81,7 +81,7 @@ final class RuntimeLibraries {
         System.out.println("downloading " + missing.size() + " libraries");
         if (maven.isEmpty()) {
             throw new BuildException(
-                    missing.size() + " libraries have to be downloaded, which needs Maven 3.8 or newer,"
+                    missing.size() + " libraries have to be downloaded, which needs Maven 3.10 or newer,"
                             + " and there is no mvn on the PATH: install the package maven.");
         }
         var pom = Files.writeString(Files.createTempFile(lib, "libraries", ".xml"), """
