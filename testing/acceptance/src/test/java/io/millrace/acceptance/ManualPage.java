@@ -17,7 +17,7 @@ record ManualPage(String text) {
 
     private static final Pattern COMMAND = Pattern.compile("(?:echo '(.*)' \\| )?millrace (.*)");
 
-    /// @param name below `docs`
+    /// @param name below `docs`; write it out, since `.ci/sources` finds the pages of a scenario by their names
     static ManualPage read(String name) throws IOException {
         return new ManualPage(Files.readString(Path.of("../../docs", name)));
     }

@@ -16,18 +16,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A Prometheus on the loopback address that scrapes nodes and evaluates the manual's alert rules.
+/// A Prometheus on the loopback address that scrapes nodes and evaluates alert rules.
 final class PrometheusServer implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Path RULES =
-            Path.of("../../docs/alerts.yml").toAbsolutePath().normalize();
 
     private final Path directory = TempDirectories.createTemporary("prometheus");
     private final String address = "127.0.0.1:" + Ports.free();
     private final ChildProcess process;
 
-    PrometheusServer(BrokerProcess... nodes) throws IOException {
+    PrometheusServer(Path rules, BrokerProcess... nodes) throws IOException {
         var targets = Stream.of(nodes)
                 .map(node -> "'" + node.httpUri("/").getAuthority() + "'")
                 .toList();
@@ -35,7 +33,7 @@ final class PrometheusServer implements AutoCloseable {
                 global: {scrape_interval: 2s, evaluation_interval: 2s}
                 rule_files: ['%s']
                 scrape_configs: [{job_name: millrace, static_configs: [{targets: %s}]}]
-                """.formatted(RULES, targets));
+                """.formatted(rules.toAbsolutePath(), targets));
         process = ChildProcess.start(
                 "prometheus",
                 directory,

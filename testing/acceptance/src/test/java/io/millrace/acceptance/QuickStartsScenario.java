@@ -30,9 +30,14 @@ class QuickStartsScenario {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"java, Hello.java", "python, hello.py", "go, hello.go", "node, hello.mjs"})
-    void theProgramPrintsWhatItsPageShowsAndCommits(String language, String file) throws Exception {
-        var page = Files.readString(CHECKOUT.resolve("docs/start/" + language + ".md"));
+    @CsvSource({
+        "java, Hello.java, start/java.md",
+        "python, hello.py, start/python.md",
+        "go, hello.go, start/go.md",
+        "node, hello.mjs, start/node.md"
+    })
+    void theProgramPrintsWhatItsPageShowsAndCommits(String language, String file, String name) throws Exception {
+        var page = ManualPage.read(name).text();
         var source = CHECKOUT.resolve("examples").resolve(file);
         assertTrue(page.contains(Files.readString(source)), "the page must have the text of " + source);
 

@@ -108,7 +108,7 @@ class ReaderHabitsScenario {
 
     @Test
     void everyReaderGetsWhatAPlainTopicGivesItAndNoAlertIsRaised() throws IOException {
-        var prometheus = closedLater(new PrometheusServer(node, source));
+        var prometheus = closedLater(new PrometheusServer(Path.of("../../docs/alerts.yml"), node, source));
         createTopics();
         var backdating = startHarmlessLag();
 
