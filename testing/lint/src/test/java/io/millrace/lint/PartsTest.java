@@ -23,6 +23,8 @@ class PartsTest {
 
     private static final Pattern SCALED_BY_TIER = Pattern.compile("\\bSeeds\\.(count|step)\\(");
 
+    private static final Set<String> RUNNERS_OF_SCENARIOS = Set.of("dist", "millrace-test", "acceptance");
+
     private static final List<TestMethod> TESTS = new ArrayList<>();
     private static final List<Part> PARTS = new ArrayList<>();
 
@@ -45,14 +47,28 @@ class PartsTest {
         assertNone(test -> isNightly(test) && !isIn("nightly", test), "add a part to .ci/parts");
     }
 
-    /// `mvn verify` runs no scenario after a unit test has failed, and only nightly nodes have the options of users.
+    /// A randomised test runs again, with more seeds.
     @Test
-    void everyScenarioOfTheFullTierIsInAPartOfEachTier() {
+    void noTestRunsTwiceInTheFullTier() {
         assertNone(
-                test -> test.runner().equals("acceptance")
-                        && !isNightly(test)
-                        && !(isIn("full", test) && isIn("nightly", test)),
+                test -> partsOf("full", test) + (isInVerify(test) && !test.tags().contains("seeds") ? 1 : 0) > 1,
+                "leave it out of one of the parts in .ci/parts");
+    }
+
+    /// Only nightly nodes have the options of users.
+    @Test
+    void everyScenarioIsInAPartOfTheNightlyTier() {
+        assertNone(
+                test -> test.runner().equals("acceptance") && !isIn("nightly", test),
                 "give the class the @Tag of a part in .ci/parts");
+    }
+
+    /// `.ci/run` finds their results by the tag of their name.
+    @Test
+    void thePartsThatShareAJvmAreNamedAfterTheirTags() {
+        for (var part : PARTS)
+            if (part.tier().equals("full") && part.modules().contains("acceptance"))
+                assertEquals(List.of(part.name() + "&full", ""), List.of(part.tags(), part.options()));
     }
 
     @Test
@@ -69,7 +85,7 @@ class PartsTest {
 
     @Test
     void everyPartHasTestsAndItsOwnName() {
-        var names = new HashSet<>(List.of("full", "nightly", "status", "list", "build"));
+        var names = new HashSet<>(List.of("full", "nightly", "status", "list", "change", "build", "scenarios"));
         for (var part : PARTS) {
             assertTrue(names.add(part.name()), part.name() + " is taken");
             assertTrue(part.modules().contains("-") || TESTS.stream().anyMatch(part::has), part + " has no tests");
@@ -124,18 +140,24 @@ class PartsTest {
         return test.tags().contains("nightly");
     }
 
-    /// The scenarios among them are also in other parts.
     private static boolean isInVerify(TestMethod test) {
-        return test.className().endsWith("Test")
-                && !test.runner().equals("lint")
-                && !test.tags().contains("full");
+        boolean isFound = test.className().endsWith("Test")
+                ? !test.runner().equals("lint")
+                : test.className().endsWith("Scenario") && RUNNERS_OF_SCENARIOS.contains(test.runner());
+        return isFound && !test.tags().contains("full") && !isNightly(test);
     }
 
     private static boolean isIn(String tier, TestMethod test) {
-        return PARTS.stream().anyMatch(part -> part.tier().equals(tier) && part.has(test));
+        return partsOf(tier, test) > 0;
     }
 
-    private static void assertNone(Predicate<TestMethod> isLeftOut, String advice) {
-        assertEquals(List.of(), TESTS.stream().filter(isLeftOut).limit(20).toList(), advice);
+    private static long partsOf(String tier, TestMethod test) {
+        return PARTS.stream()
+                .filter(part -> part.tier().equals(tier) && part.has(test))
+                .count();
+    }
+
+    private static void assertNone(Predicate<TestMethod> isWrong, String advice) {
+        assertEquals(List.of(), TESTS.stream().filter(isWrong).limit(20).toList(), advice);
     }
 }

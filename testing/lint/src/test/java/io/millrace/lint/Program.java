@@ -29,4 +29,9 @@ record Program(int exitCode, String output) {
         if (git.exitCode != 0) throw new IOException("git " + arguments + ": " + git.output);
         return git.output;
     }
+
+    static void commitAll(Path checkout) throws IOException, InterruptedException {
+        git(checkout, "add --all");
+        git(checkout, "-c user.name=test -c user.email=test@example.com commit --no-gpg-sign --allow-empty -m test");
+    }
 }

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,16 +25,21 @@ import org.junit.jupiter.api.io.TempDir;
 class RunScriptTest {
 
     private static final String SCENARIOS = "testing/acceptance/src/test/java/";
+    private static final String RESULTS_BY_TAG = "testing/acceptance/target/results-by-tag";
 
-    /// Notes the part that it runs, and then runs the commands of the file with that name, if there is one.
+    /// Notes the parts that it runs and its arguments, and then runs the commands of the file with that name, if there is
+    /// one.
     private static final String MAVEN = """
         #!/bin/bash
         case "$*" in
           *-DskipITs*) part=build ;;
-          *-Dgroups=*) part=$(sed -E 's/.*-Dgroups=([a-z]+).*/\\1/' <<<"$*") ;;
+          *-Dit.test=*) part=change ;;
+          *-Dgroups=*) part=$(sed -E 's/.*-Dgroups=([^ ]+).*/\\1/; s/&full//g; s/[|]/+/g' <<<"$*") ;;
+          *:lint*) part=lint ;;
           *) part=verify ;;
         esac
         echo "$part" >>../ran
+        echo "$*" >"../$part.arguments"
         [ ! -f "../$part" ] || . "../$part"
         """;
 
@@ -50,18 +57,19 @@ class RunScriptTest {
             # a comment
             checks full - - -
             verify full - - -
-            disks full acceptance Scenario disks
-            queues full acceptance Scenario queues
+            disks full acceptance Scenario disks&full
+            queues full acceptance Scenario queues&full
             soak nightly acceptance Scenario soak
             """);
-        for (var script : List.of(".ci/run", ".ci/sources"))
+        for (var script : List.of(".ci/run", ".ci/sources", ".ci/changed"))
             Files.copy(Sources.CHECKOUT.resolve(script), checkout.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         assertTrue(append(".ci/install", "#!/bin/sh\n").toFile().setExecutable(true));
         assertTrue(append("../bin/mvn", MAVEN).toFile().setExecutable(true));
-        append(".gitignore", ".ci/results\n");
+        append(".gitignore", ".ci/results\ntarget\n");
         append("Product.java", "class Product {}\n");
         append(SCENARIOS + "DiskScenario.java", "@Tag(\"full\")\n@Tag(\"disks\")\n\"../system-tests\"\n");
         append(SCENARIOS + "QueueScenario.java", "@Tag(\"full\")\n@Tag(\"queues\")\n\"../../docs/queues.md\"\n");
+        append(SCENARIOS + "ManualPage.java", "Path.of(\"../../docs\", name)\n");
         Program.git(checkout, "init");
     }
 
@@ -75,16 +83,92 @@ class RunScriptTest {
     }
 
     @Test
-    void aFailureStopsNoOtherPartAndRunsFirstTheNextTime() throws Exception {
+    void aFailureStopsNoOtherPart() throws Exception {
         append("../verify", "exit 1");
-        append("../disks", "exit 1");
-        assertEquals(List.of("checks", "verify", "build", "disks", "queues"), partsRun(1));
+        failScenarios("disks failed 3\\nqueues passed 5");
+        assertEquals(List.of("checks", "verify", "build", "disks+queues"), partsRun(1));
         assertEquals(List.of("verify", "disks"), partsThatAre("failed"));
 
         Files.delete(folder.resolve("verify"));
-        Files.delete(folder.resolve("disks"));
-        append("Product.java", "// fixed");
-        assertEquals(List.of("verify", "build", "disks", "checks", "queues"), partsRun(0));
+        assertEquals(List.of("verify", "build", "disks"), partsRun(0));
+    }
+
+    @Test
+    void aFailureThatNoScenarioExplainsFailsAllPartsOfTheJvm() throws Exception {
+        failScenarios("disks passed 3\\nqueues passed 5");
+        partsRun(1, "disks", "queues");
+        assertEquals(List.of("disks", "queues"), partsThatAre("failed"));
+
+        append(RESULTS_BY_TAG, "other failed 1\n");
+        Files.writeString(folder.resolve("disks+queues"), "exit 1"); // the JVM crashes, and writes no results
+        partsRun(1, "disks", "queues");
+        assertEquals(List.of("disks", "queues"), partsThatAre("failed"));
+    }
+
+    private void failScenarios(String results) throws IOException {
+        append(RESULTS_BY_TAG, "");
+        append("../disks+queues", "printf '%s\\n' >%s; exit 1".formatted(results, RESULTS_BY_TAG));
+    }
+
+    @Test
+    void lintRunsBesideTheScenariosAndWithVerifyReplacesTheChecks() throws Exception {
+        append(".ci/parts", "lint full lint Test -\n");
+        assertEquals(0, Program.run(folder, List.of("mkfifo", "niceness")).exitCode());
+        append("../lint", "nice >../niceness");
+        append("../disks+queues", "[ $(cat ../niceness) = 19 ]");
+        assertEquals(Set.of("verify", "build", "lint", "disks+queues"), Set.copyOf(partsRun(0)));
+        assertEquals(List.of("checks", "verify", "disks", "queues", "lint"), partsThatAre("passed"));
+
+        Files.writeString(folder.resolve("lint"), "exit 1");
+        append("Product.java", "// edited");
+        assertEquals(List.of("verify", "build", "lint", "checks"), partsRun(1, "checks", "verify", "lint"));
+    }
+
+    @Test
+    void aChangeRunsTheTestsOfItsModulesAndWhatIsNamed() throws Exception {
+        append("modules/net/src/test/java/io/millrace/net/LoopTest.java", "");
+        Program.commitAll(checkout);
+        Program.commitAll(checkout);
+        append("modules/log/src/main/java/Log.java", "");
+        assertEquals(List.of("checks", "build", "change"), partsRun(0, "change"));
+        assertEquals(List.of("none,io/millrace/log/**/*Test", "MainJobScenario"), classesOfChange());
+
+        assertEquals(List.of("build", "disks", "change"), partsRun(0, "change", "LoopTest", "disks", "QueueScenario"));
+        assertEquals(
+                List.of("none,LoopTest,io/millrace/log/**/*Test", "MainJobScenario,QueueScenario"), classesOfChange());
+    }
+
+    @Test
+    void aChangeIncludesAllCommitsSinceItLastPassed() throws Exception {
+        Program.commitAll(checkout);
+        partsRun(0, "change");
+        append("../change", "exit 1");
+        for (var file : List.of("modules/log/pom.xml", "bin/millrace", "docs/page.md")) {
+            append(file, "");
+            Program.commitAll(checkout);
+            partsRun(1, "change");
+        }
+        assertEquals(
+                "none,io/millrace/dist/**/*Test,io/millrace/log/**/*Test",
+                classesOfChange().getFirst());
+    }
+
+    @Test
+    void aChangeFailsWithTheChecksAndRefusesClassesThatItWouldNotRun() throws Exception {
+        append(SCENARIOS + "SoakScenario.java", "@Tag(\"nightly\")\n");
+        Program.commitAll(checkout);
+        for (var name : List.of("DisksScenario", "SoakScenario", "ManualPage", "*Scenario"))
+            assertEquals(List.of(), partsRun(2, "change", name));
+        append("../checks", "exit 1");
+        assertEquals(List.of("checks", "build", "change"), partsRun(1, "change"));
+    }
+
+    private List<String> classesOfChange() throws IOException {
+        return Pattern.compile("-D(?:it\\.)?test=(\\S+)")
+                .matcher(Files.readString(folder.resolve("change.arguments")))
+                .results()
+                .map(option -> option.group(1))
+                .toList();
     }
 
     @Test
@@ -98,7 +182,8 @@ class RunScriptTest {
     void aChangeOutdatesThePartsThatCanSeeIt() throws Exception {
         assertOutdated("testing/sim/detecting-seeds.txt");
         assertOutdated("README.md", "checks");
-        assertOutdated("docs/queues.md", "checks", "verify", "queues");
+        assertOutdated("docs/disks.md", "checks");
+        assertOutdated("docs/queues.md", "checks", "queues");
         assertOutdated(SCENARIOS + "DiskScenario.java", "checks", "disks");
         assertOutdated("modules/log/src/test/java/LogTest.java", "checks", "verify");
         assertOutdated("dist/src/test/sh/archive", "checks", "verify");
@@ -118,15 +203,15 @@ class RunScriptTest {
     @Test
     void aResultDoesNotCountIfTheSourcesChangeMeanwhile() throws Exception {
         append("../disks", "echo edited >Edited.java");
-        assertEquals(List.of("build", "disks", "build", "queues"), partsRun(1, "disks", "queues"));
+        assertEquals(List.of("build", "disks", "build", "soak"), partsRun(1, "disks", "soak"));
         Files.delete(checkout.resolve("Edited.java"));
         assertEquals(List.of(), partsThatAre("passed"));
     }
 
     @Test
-    void aKilledRunEndsMavenAndResumesWithThePartThatWasRunning() throws Exception {
+    void aKilledRunEndsMavenAndResumesWithThePartsThatWereRunning() throws Exception {
         assertEquals(0, Program.run(folder, List.of("mkfifo", "pid")).exitCode());
-        append("../disks", "echo $$ >../pid; exec sleep 600");
+        append("../disks+queues", "echo $$ >../pid; exec sleep 600");
         var run = script().redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
         var pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
         var maven = ProcessHandle.of(pid).orElseThrow();
@@ -135,8 +220,8 @@ class RunScriptTest {
         run.destroyForcibly().waitFor();
         assertFalse(maven.onExit().get(1, TimeUnit.MINUTES).isAlive());
 
-        Files.delete(folder.resolve("disks"));
-        assertEquals(List.of("build", "disks", "queues"), partsRun(0));
+        Files.delete(folder.resolve("disks+queues"));
+        assertEquals(List.of("build", "disks+queues"), partsRun(0));
     }
 
     @Test
@@ -174,6 +259,7 @@ class RunScriptTest {
         var script = new ProcessBuilder(command);
         script.environment().put("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"));
         script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        script.environment().put("XDG_CACHE_HOME", folder.resolve("cache").toString()); // it may have a Maven
         return script;
     }
 

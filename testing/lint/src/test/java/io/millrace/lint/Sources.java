@@ -27,16 +27,11 @@ final class Sources {
         return existing(CHECKOUT, Program.git(CHECKOUT, "ls-files -z --cached --others --exclude-standard"));
     }
 
-    /// The files that the last commit has changed, and the files that have changed since.
+    /// The files of the current change, as `.ci/changed` defines it.
     static List<Path> changed(Path checkout) throws IOException, InterruptedException {
-        var commits = Program.git(checkout, "rev-list --first-parent --max-count=2 HEAD");
-        return existing(
-                checkout,
-                Program.git(
-                                checkout,
-                                "diff -z --name-only "
-                                        + commits.lines().toList().getLast())
-                        + Program.git(checkout, "ls-files -z --others --exclude-standard"));
+        var script = Program.run(checkout, List.of(".ci/changed"));
+        if (script.exitCode() != 0) throw new IOException(".ci/changed: " + script.output());
+        return existing(checkout, script.output());
     }
 
     private static List<Path> existing(Path checkout, String names) {

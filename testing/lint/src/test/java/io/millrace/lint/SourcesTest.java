@@ -1,5 +1,6 @@
 package io.millrace.lint;
 
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
@@ -15,10 +16,12 @@ class SourcesTest {
     void changedFilesAreThoseOfTheLastCommitAndLaterOnes(@TempDir Path checkout) throws Exception {
         Program.git(checkout, "init");
         Files.writeString(checkout.resolve(".gitignore"), "ignored");
+        Files.createDirectory(checkout.resolve(".ci"));
+        Files.copy(Sources.CHECKOUT.resolve(".ci/changed"), checkout.resolve(".ci/changed"), COPY_ATTRIBUTES);
         for (var name : List.of("old", "edited", "deleted")) Files.writeString(checkout.resolve(name), name);
-        commit(checkout);
+        Program.commitAll(checkout);
         Files.writeString(checkout.resolve("committed"), "new");
-        commit(checkout);
+        Program.commitAll(checkout);
         for (var name : List.of("edited", "ignored", "staged", "untracked"))
             Files.writeString(checkout.resolve(name), "new");
         Files.delete(checkout.resolve("deleted"));
@@ -29,10 +32,5 @@ class SourcesTest {
                         .map(checkout::resolve)
                         .toList(),
                 Sources.changed(checkout));
-    }
-
-    private static void commit(Path checkout) throws Exception {
-        Program.git(checkout, "add --all");
-        Program.git(checkout, "-c user.name=test -c user.email=test@example.com commit --no-gpg-sign -m test");
     }
 }

@@ -21,6 +21,7 @@ class CrashScenarioTest {
     }
 
     /// Crashes the same run at its first disk change, then at its second, and so on to the last.
+    @Tag("seeds")
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "4, 10", "5, 10", "8, 10"})
     void aCrashAtAnyDiskChangeIsRecovered(long seed, int powerFailuresInTen) {
