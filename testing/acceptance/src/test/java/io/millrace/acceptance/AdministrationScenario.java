@@ -41,6 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("full")
 @Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class AdministrationScenario {
 
     /// Each operation has four lines: what exists before, the command, the request (`-` if there is no route), and

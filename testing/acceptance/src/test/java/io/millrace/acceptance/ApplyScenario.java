@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MillraceOnly("Kafka has no queues, views and schemas")
 @Tag("full")
 @Tag("commands")
+@Slow
 class ApplyScenario {
 
     private static final List<String> UNCHANGED = List.of("nothing to change");

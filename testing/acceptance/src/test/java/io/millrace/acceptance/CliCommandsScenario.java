@@ -20,6 +20,7 @@ import org.junit.jupiter.api.function.Executable;
 @ExtendWith(SharedBroker.class)
 @Tag("full")
 @Tag("commands")
+@Slow
 class CliCommandsScenario {
 
     private record Command(String name, Executable test) {}

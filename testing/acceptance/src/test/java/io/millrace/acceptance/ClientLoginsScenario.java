@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 @MillraceOnly("the settings file is for one process without a controller listener")
 @Tag("full")
 @Tag("security")
+@Slow
 class ClientLoginsScenario {
 
     /// The ways to log in, and whose topic is then seen.

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// meanwhile. In the end every record has been copied exactly once, in order.
 @Tag("full")
 @Tag("clients")
+@Slow
 class CopyScenario {
 
     private static final int PARTITIONS = 3;

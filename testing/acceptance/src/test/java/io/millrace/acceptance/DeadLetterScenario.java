@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @MillraceOnly("Kafka writes dead letters only if each group is configured for it")
 @Tag("full")
 @Tag("queues")
+@Slow
 class DeadLetterScenario {
 
     private static final int RECORDS = 2_000;

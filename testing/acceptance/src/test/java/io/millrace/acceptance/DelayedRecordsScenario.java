@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @MillraceOnly("Kafka has no delayed records")
 @Tag("full")
 @Tag("queues")
+@Slow
 class DelayedRecordsScenario {
 
     private static final int RECORDS = 3_000;

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @MillraceOnly("Kafka has no budgets")
 @Tag("full")
 @Tag("clients")
+@Slow
 class FullBudgetsScenario {
 
     /// If all of them were open, they would take two thirds of the heap.

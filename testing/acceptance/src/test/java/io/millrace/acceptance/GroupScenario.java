@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("full")
 @Tag("clients")
 @Weight(2)
+@Slow
 class GroupScenario {
 
     private static final int PARTITIONS = 6;

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(SharedBroker.class)
 @Tag("full")
 @Tag("clients")
+@Slow
 class JavaClientScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 @MillraceOnly("Kafka has no pauses between deliveries")
 @Tag("full")
 @Tag("queues")
+@Slow
 class LibrdkafkaShareScenario {
 
     @Test

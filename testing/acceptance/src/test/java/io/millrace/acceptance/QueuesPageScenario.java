@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 @MillraceOnly("the page describes Millrace")
 @Tag("full")
 @Tag("commands")
+@Slow
 class QueuesPageScenario {
 
     private static final Path HOME = Millrace.launcher().resolve("../..").normalize();

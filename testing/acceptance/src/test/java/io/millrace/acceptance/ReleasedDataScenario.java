@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Tag("upgrades")
 @MillraceOnly("the data directories are Millrace's")
+@Slow
 class ReleasedDataScenario {
 
     private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();

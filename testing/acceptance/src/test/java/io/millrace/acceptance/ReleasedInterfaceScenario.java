@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("upgrades")
 @MillraceOnly("the commands and routes are Millrace's")
 @Weight(2)
+@Slow
 class ReleasedInterfaceScenario {
 
     private static final Path FILES =

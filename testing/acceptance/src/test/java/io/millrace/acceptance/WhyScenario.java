@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Tag("commands")
 @Weight(2)
+@Slow
 class WhyScenario {
 
     private static final String GROUPS = "consumer-groups/";
