@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -35,6 +36,12 @@ class PackagesScenario {
     @Test
     void archiveNeedsNoJava() throws Exception {
         InstallationScript.run("sh/archive", only("millrace-%s-linux-*.tar.gz"));
+    }
+
+    @Test
+    @EnabledOnOs(architectures = "amd64")
+    void startUpCachesServeAnOlderProcessor() throws Exception {
+        InstallationScript.run("sh/older-processor", only("millrace-%s-linux-*.tar.gz"));
     }
 
     @Test
