@@ -3,6 +3,7 @@ package io.millrace.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -164,6 +165,81 @@ class LauncherCacheTest {
         assertTrue(cacheOf("start")
                 .orElse("none")
                 .startsWith(sandbox.path("elsewhere/millrace/node-").toString()));
+    }
+
+    @Test
+    void aDamagedCacheIsReplaced() throws Exception {
+        prepare();
+        var cache = cacheOf("version");
+        Files.writeString(Path.of(cache.orElseThrow()), "trainee\n");
+        sandbox.set("MILLRACE_AOT_AFTER", "0");
+        assertEquals(Optional.empty(), cacheOf("version"));
+        awaitTrainings(3);
+        assertEquals(cache, cacheOf("version"));
+    }
+
+    @Test
+    void aDirectoryIsNoCache() throws Exception {
+        prepare();
+        var cache = Path.of(cacheOf("start").orElseThrow());
+        Files.delete(cache);
+        Files.createDirectory(cache);
+        assertEquals(Optional.empty(), cacheOf("start"));
+    }
+
+    /// A power cut can lose the contents of a file and keep its size and times.
+    @Test
+    void aCacheIsReadOnceAfterEachBoot() throws Exception {
+        sandbox.machine(home, 2, 2);
+        sandbox.write("root/proc/sys/kernel/random/boot_id", "first");
+        prepare();
+        Sandbox.script(sandbox.path("tools/cksum"), """
+                #!/bin/sh
+                input=$(cat)
+                [ "$input" != trained ] || echo cache >>"$HOME/reads"
+                printf '%s\\n' "$input" | /usr/bin/cksum
+                """);
+        assertTrue(cacheOf("start").isPresent());
+        assertEquals(0, sandbox.lines("home/reads").size());
+
+        sandbox.write("root/proc/sys/kernel/random/boot_id", "second");
+        assertTrue(cacheOf("start").isPresent());
+        assertTrue(cacheOf("start").isPresent());
+        assertEquals(1, sandbox.lines("home/reads").size());
+    }
+
+    /// The machine that builds the image has both programs, and the image only md5sum.
+    @Test
+    void aCacheCanBeCheckedWithoutCksum() throws Exception {
+        Sandbox.script(sandbox.path("tools/md5sum"), "#!/bin/sh\nPATH=/usr/bin:/bin:/sbin exec md5sum\n");
+        assumeTrue(sandbox.runFile(sandbox.path("tools/md5sum")).exit() == 0, "this system has no md5sum");
+        prepare();
+        var cache = cacheOf("start");
+        Files.deleteIfExists(Path.of(cache.orElseThrow() + ".checked"));
+        Files.delete(sandbox.path("tools/cksum"));
+        assertEquals(cache, cacheOf("start"));
+    }
+
+    @Test
+    void optionsThatChooseAnotherArchiveAreFoundInVariablesAndFiles() throws Exception {
+        prepare();
+        sandbox.write("harmless", "-Xmx1g");
+        sandbox.write("options", "-Xmx1g\n\"-Xshare:off\"");
+        sandbox.set("JDK_JAVA_OPTIONS", "@harmless");
+        assertTrue(cacheOf("start").isPresent());
+        for (var options :
+                List.of("-XX:SharedArchiveFile=own", "@options", "-XX:VMOptionsFile=options", "-XX:AOTCache=own")) {
+            sandbox.set("JDK_JAVA_OPTIONS", options);
+            assertEquals(Optional.empty(), cacheOf("start"), options);
+        }
+    }
+
+    @Test
+    void agentsOfTheEnvironmentDoNotReachTheTraining() throws Exception {
+        sandbox.set("JAVA_TOOL_OPTIONS", "-javaagent:metrics.jar -XX:+UseZGC");
+        prepare();
+        assertFalse(trainings().getFirst().contains("-javaagent"), trainings().getFirst());
+        assertTrue(trainings().getFirst().contains(" -XX:+UseZGC "), trainings().getFirst());
     }
 
     @Test

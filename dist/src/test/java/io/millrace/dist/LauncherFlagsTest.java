@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,44 @@ class LauncherFlagsTest {
         Files.delete(sandbox.path("home/probes"));
         assertStarts(command);
         assertFalse(Files.exists(sandbox.path("home/probes")));
+    }
+
+    @Test
+    void aDamagedAnswerIsNotBelieved() throws Exception {
+        assertStarts("start");
+        Path answer;
+        try (var files = Files.list(sandbox.path("home/.cache/millrace"))) {
+            answer = files.findFirst().orElseThrow();
+        }
+        var intact = Files.readString(answer);
+        for (var damaged : List.of("", "\n", "\0".repeat(intact.length()), intact.replace("unsafe", "unsafd"))) {
+            Files.writeString(answer, damaged);
+            assertStarts("start");
+        }
+        Files.delete(answer);
+        Files.createDirectory(answer);
+        assertStarts("start");
+    }
+
+    @Test
+    void anotherBuildOfTheSameVersionIsAskedAgain() throws Exception {
+        assertStarts("start");
+        sandbox.write("jdks/later/lib/server/libjvm.so", "another build");
+        sandbox.set("FAKE_REFUSES", "-XX:+ExitOnOutOfMemoryError");
+        assertStarts("start");
+    }
+
+    /// Nobody knows yet which machine code a later JDK stores.
+    @Test
+    void aCacheOfALaterJdkServesOneKindOfProcessor() throws Exception {
+        sandbox.machine(home, 2, 2);
+        sandbox.write("root/proc/cpuinfo", "flags : sse2 avx2");
+        sandbox.set("MILLRACE_AOT", "on");
+        sandbox.set("MILLRACE_AOT_AFTER", "20");
+        sandbox.run(home, "prepare");
+        assertTrue(usesCache());
+        sandbox.write("root/proc/cpuinfo", "flags : sse2");
+        assertFalse(usesCache());
     }
 
     @Test
@@ -70,7 +109,11 @@ class LauncherFlagsTest {
     void startUpCachesAreTrainedAndUsed() throws Exception {
         sandbox.set("MILLRACE_AOT", "on");
         assertEquals("", sandbox.run(home, "prepare").err());
-        assertTrue(assertStarts("start").out().stream().anyMatch(flag -> flag.startsWith("-XX:AOTCache=")));
+        assertTrue(usesCache());
+    }
+
+    private boolean usesCache() throws Exception {
+        return assertStarts("start").out().stream().anyMatch(flag -> flag.startsWith("-XX:AOTCache="));
     }
 
     private Sandbox.Outcome assertStarts(String command) throws Exception {

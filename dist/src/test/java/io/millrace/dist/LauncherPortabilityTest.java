@@ -18,9 +18,11 @@ class LauncherPortabilityTest {
     /// The `stat` of BSD and macOS has other options and formats.
     private static final String BSD_STAT = """
         #!/bin/sh
-        [ "$1 $2" = '-f %N %z %m' ] || exit 1
-        shift 2
-        exec /bin/busybox stat -c '%n %s %Y' "$@"
+        case $* in
+          '-f %N %z %m '*) shift 2 && exec /bin/busybox stat -c '%n %s %Y' "$@" ;;
+          '-L -f %i %z %Fc '*) exec /bin/busybox stat -L -c '%i %s %z' "$4" ;;
+          *) exit 1 ;;
+        esac
         """;
 
     /// The `sh` of macOS is bash in its POSIX mode.

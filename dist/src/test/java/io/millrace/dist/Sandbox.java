@@ -59,7 +59,7 @@ final class Sandbox {
                   ;;
                 -XX:AOTCacheOutput=*)
                   echo trained >"${word#*=}"
-                  printf '%s\\n' "$*" >>"$HOME/trainings"
+                  printf '%s\\n' "${JAVA_TOOL_OPTIONS:-}$*" >>"$HOME/trainings"
                   exit "${TRAINING_EXIT:-0}"
                   ;;
               esac
