@@ -71,7 +71,20 @@ record Installation(Path home) {
     /// Where the [StartupCache] for the JDK of this test is.
     Path startupCache() {
         int jdk =
-                Objects.hash(System.getProperty("java.home"), Runtime.version().toString());
+                Objects.hash(System.getProperty("java.home"), Runtime.version().toString(), processorOfCache());
         return home.resolve("node-%08x.aot".formatted(jdk));
+    }
+
+    /// The launcher keeps machine code out of the caches of JDK 25. Unless this JVM is that JDK, the nodes may run on a
+    /// later one, whose cache must not move to a processor with other instructions.
+    private static String processorOfCache() {
+        if (Runtime.version().feature() == 25) return "";
+        try (var lines = Files.lines(Path.of("/proc/cpuinfo"))) {
+            return lines.filter(line -> line.matches("(flags|[Ff]eatures|isa).*"))
+                    .findFirst()
+                    .orElse("");
+        } catch (IOException e) {
+            return System.getProperty("os.arch"); // not Linux
+        }
     }
 }

@@ -57,9 +57,9 @@ final class NodeProcess {
         this.process = workspace.start(builder);
     }
 
-    /// Returns the option with which the JVM uses the cache, if there is a cache.
+    /// Returns the option with which the JVM uses the cache, if there is an intact cache.
     private String linkCache(Path directory) throws IOException {
-        if (!Files.exists(installation.startupCache())) return "";
+        if (!StartupCache.isIntact(installation.startupCache())) return "";
         var link = directory.resolve(CACHE_FILE);
         if (!Files.isSymbolicLink(link)) Files.createSymbolicLink(link, installation.startupCache());
         return " -XX:AOTCache=" + CACHE_FILE;
