@@ -375,7 +375,7 @@
     </profile>
     <profile>
       <!-- Maven on another JDK starts javac 25 for each module. Such a run is short, so optimising does not pay, and a
-           start-up cache halves its time. -->
+           start-up cache halves its time. It has no machine code, which another processor might not run. -->
       <id>forked-compiler</id>
       <activation><jdk>!25</jdk></activation>
       <properties>
@@ -397,7 +397,8 @@
                   <executable>javac</executable>
                   <outputFile>${project.build.directory}/javac-cache.log</outputFile>
                   <commandlineArgs>
-                    -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC "-J-XX:AOTCacheOutput=${javac.cache}"
+                    -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-XX:+UnlockDiagnosticVMOptions -J-XX:-AOTAdapterCaching
+                    "-J-XX:AOTCacheOutput=${javac.cache}"
                     --release 25 -Xlint:all -proc:none -cp %classpath -sourcepath dist/src/main/java
                     -d target/javac-training dist/src/main/java/io/millrace/dist/SourceBuild.java
                   </commandlineArgs>

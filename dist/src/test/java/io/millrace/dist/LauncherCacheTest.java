@@ -206,9 +206,14 @@ class LauncherCacheTest {
         assertTrue(cacheOf("start").isPresent());
         assertTrue(cacheOf("start").isPresent());
         assertEquals(1, sandbox.lines("home/reads").size());
+
+        Files.createFile(Path.of(cacheOf("start").orElseThrow() + ".trusted"));
+        sandbox.write("root/proc/sys/kernel/random/boot_id", "third");
+        assertTrue(cacheOf("start").isPresent());
+        assertEquals(1, sandbox.lines("home/reads").size(), "the cache of an image");
     }
 
-    /// The machine that builds the image has both programs, and the image only md5sum.
+    /// The machine that builds a package has both programs, and Debian's BusyBox only md5sum.
     @Test
     void aCacheCanBeCheckedWithoutCksum() throws Exception {
         Sandbox.script(sandbox.path("tools/md5sum"), "#!/bin/sh\nPATH=/usr/bin:/bin:/sbin exec md5sum\n");

@@ -106,6 +106,10 @@ final class ContainerImage {
         var files = new PackageFiles(time);
         for (var name : List.of("LICENSE", "NOTICE", "aot", "bin", "lib"))
             files.copy(distribution.resolve(name), HOME + "/" + name);
+        // the engine checks each layer, so the launcher need not read the caches in each new container
+        try (var caches = Files.newDirectoryStream(distribution.resolve("aot"), "*.aot")) {
+            for (var cache : caches) files.text(HOME + "/aot/" + cache.getFileName() + ".trusted", "");
+        }
         files.link("usr/bin/millrace", "/" + HOME + "/bin/millrace");
         for (var name : List.of("docker-entrypoint.sh", "nc"))
             files.program("usr/bin/" + name, Files.readString(scripts.resolve(name)));
