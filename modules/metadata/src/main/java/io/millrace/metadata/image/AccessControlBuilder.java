@@ -27,6 +27,12 @@ final class AccessControlBuilder {
         credentials.add(Map.entry(user, credential));
     }
 
+    void unsetCredential(ScramUser user) {
+        change(access -> access.withScramCredentials(
+                access.scramCredentials().without(user),
+                access.firstCredentials().without(user)));
+    }
+
     void setQuota(MetadataRecord.QuotaSet limit) {
         limits.add(limit);
     }
@@ -46,11 +52,21 @@ final class AccessControlBuilder {
     /// The result of the changes so far.
     AccessControlImage build() {
         if (!credentials.isEmpty())
-            built = built.withScramCredentials(built.scramCredentials().withAll(credentials));
+            built = built.withScramCredentials(built.scramCredentials().withAll(credentials), firstCredentials());
         if (!limits.isEmpty()) built = built.withQuotas(built.quotas().withAll(changedQuotas()));
         credentials.clear();
         limits.clear();
         return built;
+    }
+
+    /// A user that gets a new password keeps its first credential.
+    private PersistentTreeMap<ScramUser, ScramCredential> firstCredentials() {
+        var all = built.firstCredentials();
+        for (var change : credentials) {
+            var first = built.firstCredential(change.getKey());
+            if (first != null) all = all.with(change.getKey(), first);
+        }
+        return all;
     }
 
     /// The sort is stable, so the changes of an entity stay in their order.

@@ -6,21 +6,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The quotas, SCRAM credentials, ACLs and delegation tokens of the cluster.
 ///
 /// @param quotas             limits by name, for each quota entity
+/// @param firstCredentials   see [#firstCredential]; only for passwords that have changed
 /// @param exceededDiskQuotas the topic prefixes whose topics take more than their disk quota. Each has a quota
 /// @param tokens             also the tokens that have expired and are not deleted yet
 public record AccessControlImage(
         PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas,
         PersistentTreeMap<ScramUser, ScramCredential> scramCredentials,
+        PersistentTreeMap<ScramUser, ScramCredential> firstCredentials,
         AclSet acls,
         TopicPrefixes exceededDiskQuotas,
         DelegationTokens tokens,
         RevokedSessions revocations) {
 
     static final AccessControlImage NONE = new AccessControlImage(
+            PersistentTreeMap.empty(),
             PersistentTreeMap.empty(),
             PersistentTreeMap.empty(),
             AclSet.EMPTY,
@@ -47,6 +51,15 @@ public record AccessControlImage(
                 .toList();
     }
 
+    /// The first credential that this node has seen since the user was created; null if there is no such user. A new
+    /// password leaves it as it is, so it tells a changed password from a user that was deleted and created again.
+    ///
+    /// Snapshots do not have it, so it can differ between nodes. Only the logins of this node may depend on it.
+    public @Nullable ScramCredential firstCredential(ScramUser user) {
+        var first = firstCredentials.get(user);
+        return first != null ? first : scramCredentials.get(user);
+    }
+
     /// The quotas of a type that is never combined with other types: IP addresses, or topic prefixes.
     public Stream<Map.Entry<QuotaEntity, Map<String, Double>>> quotasOfType(String type) {
         return quotas.entries(entity ->
@@ -64,26 +77,34 @@ public record AccessControlImage(
     }
 
     AccessControlImage withQuotas(PersistentTreeMap<QuotaEntity, Map<String, Double>> quotas) {
-        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+        return new AccessControlImage(
+                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 
-    AccessControlImage withScramCredentials(PersistentTreeMap<ScramUser, ScramCredential> scramCredentials) {
-        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+    AccessControlImage withScramCredentials(
+            PersistentTreeMap<ScramUser, ScramCredential> scramCredentials,
+            PersistentTreeMap<ScramUser, ScramCredential> firstCredentials) {
+        return new AccessControlImage(
+                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 
     AccessControlImage with(AclSet acls) {
-        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+        return new AccessControlImage(
+                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 
     AccessControlImage with(TopicPrefixes exceededDiskQuotas) {
-        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+        return new AccessControlImage(
+                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 
     AccessControlImage with(DelegationTokens tokens) {
-        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+        return new AccessControlImage(
+                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 
     AccessControlImage with(RevokedSessions revocations) {
-        return new AccessControlImage(quotas, scramCredentials, acls, exceededDiskQuotas, tokens, revocations);
+        return new AccessControlImage(
+                quotas, scramCredentials, firstCredentials, acls, exceededDiskQuotas, tokens, revocations);
     }
 }

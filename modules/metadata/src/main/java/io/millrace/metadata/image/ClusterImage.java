@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// configs, quotas and ACLs.
 ///
 /// A request uses one image from start to end, and so sees consistent metadata. Successive images share the parts
-/// that did not change. Images with the same index have the same contents and the same [#hash] on all nodes.
+/// that did not change. Images with the same index have the same contents and the same [#hash] on all nodes;
+/// [AccessControlImage#firstCredential] is no part of the contents.
 ///
 /// Collections returned by an image are unmodifiable and in no particular order.
 public final class ClusterImage {

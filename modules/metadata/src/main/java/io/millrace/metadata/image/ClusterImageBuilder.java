@@ -222,8 +222,7 @@ final class ClusterImageBuilder {
                         access -> access.with(access.exceededDiskQuotas().with(prefix, isExceeded)));
             case ScramSet(var user, var credential) -> accessControl.setCredential(user, credential);
             case ScramUnset(var user) -> {
-                accessControl.change(access ->
-                        access.withScramCredentials(access.scramCredentials().without(user)));
+                accessControl.unsetCredential(user);
                 owners.onScramUnset(user.name(), accessControl.build());
             }
             case AclAdded(var id, var acl) ->
